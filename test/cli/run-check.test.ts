@@ -11,7 +11,8 @@ const relay = (onError: string): string => `
   (async () => {
     const brokers = process.env.KAFKA_BROKERS.split(',');
     const kafka = new Kafka({ brokers, clientId: 'shop', logLevel: 0, connectionTimeout: 60000 });
-    const [producer, consumer] = [kafka.producer(), kafka.consumer({ groupId: 'billing' })];
+    const producer = kafka.producer({ retry: { initialRetryTime: 10 } });
+    const consumer = kafka.consumer({ groupId: 'billing' });
     await producer.connect();
     await producer.send({ topic: 'orders', messages: [{ key: 'order-1', value: '10' }] });
     await consumer.subscribe({ topic: 'orders', fromBeginning: true });
@@ -24,7 +25,7 @@ const relay = (onError: string): string => `
 
 const LOST = {
   verdict: 'failed',
-  outcomes: ['failed'],
+  outcomes: ['failed', 'untried'],
   failure: {
     record: { topic: 'orders', partition: 0, offset: 0, key: 'order-1' },
     timeline: [
@@ -41,7 +42,13 @@ beforeAll(buildProgram);
 
 it.each([
   ['ignores', 'null', 1, [{ kind: 'sendErrorIgnored', topic: 'bills', fails: true }], LOST],
-  ['stops at', 'process.exit(1)', 0, [], { verdict: 'noBugFound', outcomes: ['doubtful'] }],
+  [
+    'stops at',
+    'process.exit(1)',
+    0,
+    [],
+    { verdict: 'noBugFound', outcomes: ['doubtful', expect.any(String)] },
+  ],
 ])(
   'the check judges a relay that %s a failed write',
   async (_, onError, exitCode, risks, check) => {
@@ -72,8 +79,11 @@ it.each([
       risks,
       check,
       chaos: {
-        points: [{ kind: 'failWrite', place: 'the writes to bills', isCovered: true }],
-        runs: [{ inject: null }, { inject: 'failWrite' }],
+        points: [
+          { kind: 'failWrite', place: 'the writes to bills', isCovered: true },
+          { title: 'a write that fails until the client gives up' },
+        ],
+        runs: [{ inject: null }, ...Array(exitCode === 1 ? 1 : 2).fill({ inject: 'failWrite' })],
       },
     });
   },

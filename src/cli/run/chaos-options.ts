@@ -5,6 +5,7 @@ import type { ChaosSettings } from '../../testing/run/run-settings.ts';
 import {
   CHAOS_KINDS,
   type ChaosKind,
+  FAULT_KINDS,
   hasFault,
   splitFaultId,
 } from '../../testing/verdict/faults/chaos-kinds.ts';
@@ -25,8 +26,9 @@ export function addChaosOptions(run: Command): Command {
     )
     .option(
       '--inject <kinds>',
-      `only these kinds of faults, each in its own runs: ${CHAOS_KINDS.join(', ')}, or all`,
-      wordsAmong([...CHAOS_KINDS, 'all']),
+      `only these kinds of faults, each in its own runs: ${CHAOS_KINDS.join(', ')}, or all; ` +
+        '--check also has badRecord, which all leaves out',
+      wordsAmong([...FAULT_KINDS, 'all']),
     )
     .option(
       '--seed <number>',
@@ -58,6 +60,7 @@ export function takeChaosOptions(
     return [null, others];
   }
   if (faults !== undefined && seed === undefined) run.error('error: --faults requires --seed');
+  if (inject?.includes('badRecord')) run.error('error: --inject badRecord requires --check');
   const { kinds, namedKinds } = selectKinds(run, inject, others);
   const single = ['faults', 'record'].find((it) => all[it] !== undefined);
   if (single !== undefined && kinds.length > 1)
@@ -120,8 +123,9 @@ export function selectKinds(
   if (inject?.includes('killWorker') && !hasWorker)
     run.error('error: --inject killWorker requires --worker');
   const wanted: readonly string[] = inject ?? ['rollingRestart', 'killWorker'];
-  const kinds = CHAOS_KINDS.filter(
-    (it) => (wanted.includes(it) || wanted.includes('all')) && (hasWorker || it !== 'killWorker'),
+  const all: readonly ChaosKind[] = wanted.includes('all') ? CHAOS_KINDS : [];
+  const kinds = FAULT_KINDS.filter(
+    (it) => (wanted.includes(it) || all.includes(it)) && (hasWorker || it !== 'killWorker'),
   );
   return { kinds, namedKinds: kinds.filter((it) => inject?.includes(it)) };
 }

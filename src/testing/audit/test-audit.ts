@@ -73,6 +73,32 @@ export class TestAudit {
     };
   }
 
+  /** Returns whether a group has received the record at an offset, and whether it has committed the next one. */
+  progressAt(
+    groupId: string,
+    { topic, partition, offset }: { topic: string; partition: number; offset: number },
+  ): { isReceived: boolean; isPassed: boolean } {
+    const progress = [...this.current.model.commits.progresses()].find(
+      ({ groupId: id, history: { name } }) =>
+        id === groupId && name.topic === topic && name.partition === partition,
+    );
+    return {
+      isReceived: progress?.hasReceived(offset) ?? false,
+      isPassed: (progress?.committed ?? -1) > offset + 1,
+    };
+  }
+
+  /** Returns whether the input of a failed write to a topic has been delivered again. */
+  hasRedeliveredInputOf(topic: string): boolean {
+    return this.current.model.outputs
+      .openWrites()
+      .some((it) => it.name.topic === topic && it.isRedelivered);
+  }
+
+  addGap(sentence: string): void {
+    this.current.model.log.gaps.add(sentence);
+  }
+
   /** Returns whether a client's write to a topic may be the output of records that a running group has received. */
   hasInput(clientId: string, topic: string): boolean {
     return this.current.model.outputs.hasInput(clientId, topic);

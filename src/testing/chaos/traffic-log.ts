@@ -176,7 +176,10 @@ export class TrafficLog implements Trigger, OutputObserver {
     { group, member }: Membership,
   ): void {
     const name = `${topic} ${group.groupId}`;
-    if (this.readers.has(name) || !this.hasRoom(this.readers)) return;
+    const known = this.readers.get(name);
+    if (known !== undefined)
+      this.readers.set(name, { ...known, deliveryCount: known.deliveryCount + 1 });
+    if (known !== undefined || !this.hasRoom(this.readers)) return;
     const { assignor } = this.groupOf(group.groupId);
     const staysPut =
       assignor.endsWith('sticky') && member.assignment.flatMap((it) => it.partitions).length === 1;
@@ -184,6 +187,7 @@ export class TrafficLog implements Trigger, OutputObserver {
       name,
       topic,
       partition,
+      deliveryCount: 1,
       group: group.groupId,
       clientId: member.clientId,
       library: this.faults.audit.libraryOf(member.clientId),

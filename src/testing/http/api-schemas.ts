@@ -10,8 +10,8 @@ import {
   WHOLE_NUMBER,
 } from '../../http/open-api.ts';
 import { FAULT_FIELDS, type FieldRule, type FieldRules } from '../faults/fault-fields.ts';
-import { CHAOS_KINDS } from '../verdict/faults/chaos-kinds.ts';
-import { TIMINGS } from '../verdict/faults/fault.ts';
+import { FAULT_KINDS } from '../verdict/faults/chaos-kinds.ts';
+import { INSERTED_VALUES, TIMINGS } from '../verdict/faults/fault.ts';
 import { CHAOS_ACTIONS, MOMENTS, SEED_MAX } from '../verdict/faults/schedule.ts';
 import { AUDIT_KINDS } from '../verdict/findings/acceptance.ts';
 import { STEP_TYPES } from '../verdict/model/timeline.ts';
@@ -76,8 +76,8 @@ const FAULT_SCHEMAS: Properties = {
         'The ids of the only faults to inject',
       ),
       kind: withRule(
-        { type: 'string', enum: CHAOS_KINDS },
-        { accepts: (kind) => [null, ...CHAOS_KINDS].some((it) => it === kind) },
+        { type: 'string', enum: FAULT_KINDS },
+        { accepts: (kind) => [null, ...FAULT_KINDS].some((it) => it === kind) },
       ),
       outputs: described(
         withRule(arrayOf(TEXT), { message: 'outputs must be an array of topic names' }),
@@ -97,6 +97,11 @@ const FAULT_SCHEMAS: Properties = {
           keepsCommits: FLAG,
           splitMs: WHOLE_NUMBER,
           stallMs: WHOLE_NUMBER,
+          copiedTopics: arrayOf(TEXT),
+          isLater: FLAG,
+          isSource: FLAG,
+          isRetriable: FLAG,
+          value: { type: 'string', enum: INSERTED_VALUES },
         },
       ),
     },
@@ -135,6 +140,7 @@ const FAULT_SCHEMAS: Properties = {
         hasLeft: FLAG,
         startsAtEnd: FLAG,
         canShare: FLAG,
+        deliveryCount: WHOLE_NUMBER,
         committedCount: WHOLE_NUMBER,
         isCaughtUp: FLAG,
       }),
@@ -173,6 +179,10 @@ const FAULT_SCHEMAS: Properties = {
       isPending: described(FLAG, 'The fault has steps left'),
       reader: described(TEXT, 'The topic, a space, and the group id'),
       topic: described(TEXT, 'For failWrite: the topic of the refused write'),
+      isSource: described(FLAG, 'For failWrite: the write follows no read'),
+      isResent: described(FLAG, 'For failWrite: the refused record was sent again'),
+      inserted: objectOf({ partition: WHOLE_NUMBER, offset: WHOLE_NUMBER }),
+      isLooping: described(FLAG, 'For badRecord: the group fetches the record again and again'),
       heldMs: WHOLE_NUMBER,
       mayHaveStopped: FLAG,
       mayChangeBatches: FLAG,

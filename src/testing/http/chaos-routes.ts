@@ -7,20 +7,23 @@ import { parseCredentials } from '../../http/basic-authentication.ts';
 import { BadRequestError } from '../../http/query.ts';
 import type { BodyOf } from '../api/routes.ts';
 import type { ApplicationChaos } from '../chaos/application/application-chaos.ts';
+import { BadRecord } from '../chaos/application/bad-record.ts';
+import { CopiedOutput } from '../chaos/application/copied-output.ts';
 import { FailWrite } from '../chaos/application/fail-write.ts';
 import { KillWorker } from '../chaos/application/kill-worker.ts';
 import { Redeliver } from '../chaos/application/redeliver.ts';
 import { RetriedInput } from '../chaos/application/retried-input.ts';
 import { SecondMember } from '../chaos/application/second-member.ts';
 import { SlowAck } from '../chaos/application/slow-ack.ts';
-import { Withhold } from '../chaos/application/withhold.ts';
+import { Withhold, WithholdLater } from '../chaos/application/withhold.ts';
+import { WriteOutage } from '../chaos/application/write-outage.ts';
 import { Chaos } from '../chaos/chaos.ts';
 import { TrafficLog } from '../chaos/traffic-log.ts';
 import type { TestFaults } from '../faults/faults.ts';
 import { Aim } from '../verdict/faults/aim.ts';
 import { hasFault } from '../verdict/faults/chaos-kinds.ts';
 import type { Fault } from '../verdict/faults/fault.ts';
-import { faultOf } from '../verdict/faults/fault-form.ts';
+import { type FaultForm, faultOf } from '../verdict/faults/fault-form.ts';
 import { ChaosSchedule } from '../verdict/faults/schedule.ts';
 
 /** A plan names up to 500 streams, and a client id or a group id can have 32 KiB. */
@@ -85,6 +88,12 @@ function newChaos(
       return new Chaos(faults, aim ?? new ChaosSchedule(seed, only));
     case 'refuse':
       return new FailWrite(context);
+    case 'outage':
+      return new WriteOutage(context);
+    case 'insert':
+      return new BadRecord(context, fault.value, connect);
+    case 'copy':
+      return new CopiedOutput(context, fault, connect);
     case 'delay':
       return new SlowAck(context);
     case 'kill':
@@ -98,7 +107,7 @@ function newChaos(
     case 'duplicate':
       return new RetriedInput(context);
     case 'withhold':
-      return new Withhold(context, fault.durationMs);
+      return new (fault.isLater ? WithholdLater : Withhold)(context, fault.durationMs);
     default:
       return unreachable(fault);
   }
@@ -116,15 +125,20 @@ async function evictDisconnected({ events, audit }: TestFaults): Promise<void> {
   }
 }
 
+function needsTargets(form: FaultForm): boolean {
+  const { timing, moment, action, variant, copiedTopics, isLater, isSource } = form;
+  return (
+    timing === 'retry' ||
+    [moment, action, variant, copiedTopics, isLater, isSource].some((it) => it !== undefined)
+  );
+}
+
 function chaosRequestOf(body: BodyOf<'POST /testing/chaos'>): ChaosRequest {
   const { seed, faults, outputs = [], targets, form = {} } = body;
   const aim = targets === undefined ? null : new Aim(targets, form);
-  if (
-    aim === null &&
-    (form.timing === 'retry' || form.moment || form.action || form.variant !== undefined)
-  )
-    throw new BadRequestError('this form requires targets');
   const kind = body.kind ?? 'rollingRestart';
+  if (aim === null && kind === 'badRecord') throw new BadRequestError('badRecord requires targets');
+  if (aim === null && needsTargets(form)) throw new BadRequestError('this form requires targets');
   const fault = faultOf(kind, form);
   if (faults === undefined) return { seed, fault, only: null, outputs, aim };
   const unknown = faults.find((id) => typeof id !== 'string' || !hasFault(seed, kind, id));

@@ -1,5 +1,8 @@
 // Records the checks of the pairs in verdicts.js for test/testing/verdict/replay.test.ts. It needs a build, and the
-// clients that `npm run suite -- clients --prepare` installs. Usage: record-verdicts.js [PATTERN]
+// clients that `npm run suite -- clients --prepare` installs. Usage: record-verdicts.js [PATTERN [--keep]]
+//
+// With --keep, a run with a fault that the old recording already has is not made again. That suits a change which only
+// adds points.
 //
 // The broker runs in this process, so that the calls of the audit's port can be noted.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -14,7 +17,7 @@ import { prepareTestLaunch } from '../../../dist/testing/http/test-launch.js';
 import { runCheck } from '../../../dist/testing/run/search/point-plan.js';
 import { runOnce } from '../../../dist/testing/run/search/run-once.js';
 import { CHAOS_KINDS } from '../../../dist/testing/verdict/faults/chaos-kinds.js';
-import { writeRecording } from './verdict-recording.js';
+import { readRuns, writeRecording } from './verdict-recording.js';
 import { commandOf, PAIRS, records } from './verdicts.js';
 
 const cache = process.env['CLIENTS_CACHE'] ?? join(homedir(), '.cache', 'odradek-clients');
@@ -127,6 +130,11 @@ async function startBroker(topicsFile, directory) {
   };
 }
 
+/** The time limit follows from the duration of the first run, and so differs in each recording. */
+function keyOf({ chaos, usual, output }) {
+  return JSON.stringify({ chaos, usual, output });
+}
+
 async function record([language, name, role, , only], version) {
   const directory = mkdtempSync(join(tmpdir(), 'odradek-verdicts-'));
   const topicsFile = join(directory, 'topics.json');
@@ -143,7 +151,15 @@ async function record([language, name, role, , only], version) {
   const recording = { settings, runs: [] };
   const audit = { ...settings, worker, accept: [], failOn: [], isJson: true, junitFile: null };
   const printer = { note: console.error, json: (report) => Object.assign(recording, { report }) };
+  const file = `../../fixtures/verdicts/${language}-${name}-${version}.json.br`;
+  const earlier = process.argv[3] === '--keep' ? readRuns(file).slice(1) : [];
   const runAndRecord = async (plan) => {
+    const at = earlier.findIndex((it) => keyOf(it.plan) === keyOf(plan));
+    if (at >= 0) {
+      const [run] = earlier.splice(at, 1);
+      recording.runs.push({ ...run, plan, isShortened: true });
+      return run.ended;
+    }
     const broker = await startBroker(topicsFile, directory);
     const ended = await runOnce(
       words.slice(words.indexOf('--') + 1),
@@ -161,7 +177,7 @@ async function record([language, name, role, , only], version) {
   };
   const check = { ...settings, isExactlyOnce: false, budgetMs: Infinity, commandOf: String };
   recording.status = await runCheck({ audit, printer, runOnce: runAndRecord }, check);
-  writeRecording(`../../fixtures/verdicts/${language}-${name}-${version}.json.br`, recording);
+  writeRecording(file, recording);
   rmSync(directory, { recursive: true });
 }
 

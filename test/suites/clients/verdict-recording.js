@@ -1,19 +1,24 @@
 // Writes the recording of a check, which test/testing/verdict/recording.ts describes and reads.
-import { writeFileSync } from 'node:fs';
-import { brotliCompressSync, constants } from 'node:zlib';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
 
 const FETCH = 1;
 /** Metadata, FindCoordinator, DescribeGroups, ListGroups, DescribeConfigs and GetTelemetrySubscriptions. */
 const UNWATCHED = [3, 10, 15, 16, 32, 71];
 
+export function readRuns(file) {
+  return JSON.parse(brotliDecompressSync(readFileSync(file))).runs;
+}
+
 /** Keeps the traffic of each run with a finding or a gap, and of the first run of each type of fault that reaches the code. */
 export function writeRecording(file, { runs, report: { check: _, ...report }, ...recording }) {
-  const types = new Set(['refuse', 'rewind', 'join', 'delay']);
-  const kept = runs.map(({ events, plan, ended: { output: _, ...ended } }) => {
+  const types = new Set(['refuse', 'outage', 'rewind', 'join', 'delay']);
+  const kept = runs.map(({ events, isShortened, plan, ended: { output: _, ...ended } }) => {
     // A program's output has the paths of this machine, and so has the field `check` of the report.
     const run = { plan, ended };
     const { losses, risks, gaps } = run.ended.audit;
     const isFirst = types.delete(run.plan.chaos?.fault.type);
+    if (isShortened) return { ...run, events };
     return isFirst || losses.length + risks.length + gaps.length > 0
       ? { ...run, events: shorten(events) }
       : run;

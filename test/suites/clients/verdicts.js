@@ -9,7 +9,7 @@ import { runCase } from './quorum.js';
 import { reportedSuites } from './reported-pairs.js';
 import { launcher } from './target.js';
 
-const RUNS_MAX = 15;
+const RUNS_MAX = 18;
 const TIMEOUT_MS = 600_000;
 export const records = Array.from({ length: 10 }, (_, at) => ({
   key: `order-${at}`,

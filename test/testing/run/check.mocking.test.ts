@@ -53,7 +53,9 @@ function faultsOf(chaos: ChaosPlan | null, fault?: object, streamCount?: number)
   const isControl =
     chaos?.form?.keepsCommits || (chaos?.form?.stallMs ?? chaos?.form?.splitMs) !== undefined;
   const targets =
-    chaos === null || isControl ? [] : (chaos.targets?.[0] ?? [{ name: '', position: 1 }]);
+    chaos === null || (isControl && !chaos.form?.copiedTopics)
+      ? []
+      : (chaos.targets?.[0] ?? [{ name: '', position: 1 }]);
   return targets.slice(0, streamCount).flatMap(({ name, position }, at) =>
     position === 0
       ? []
@@ -227,9 +229,9 @@ const NAMED = { failOn: ['untested'], namedKinds: ['secondMember'] };
 
 // biome-ignore format: one case a line
 it.each<[string, Script, Record<string, unknown>, number, string]>([
-  ['a correct relay', never, {}, 0, 'covered 10 of 10 points in 8 runs'],
-  ['a correct worker', never, { worker: 'w' }, 0, 'covered 11 of 11 points in 12 runs'],
-  ['a program that only produces', never, { writers: [FEEDER], readers: [] }, 0, '3 of 3 points in 4 runs'],
+  ['a correct relay', never, {}, 0, 'covered 11 of 11 points in 9 runs'],
+  ['a correct worker', never, { worker: 'w' }, 0, 'covered 12 of 12 points in 13 runs'],
+  ['a program that only produces', ({ form }) => !!form?.isSource && { fault: { isSource: true } }, { writers: [FEEDER], readers: [] }, 0, '4 of 4 points in 5 runs'],
   ['a failure without faults', never, fails, 3, 'in 1 run; without faults, the command failed'],
   ['a spent budget', never, { budgetMs: -1 }, 0, 'on orders: not tried within --budget'],
   ["a test's own consumer", never, { readers: [BILLING, readerOf('bills', 't')] }, 0, 'for group t on bills:\n- Any fault'],
@@ -252,8 +254,8 @@ it.each<[string, Script, Record<string, unknown>, number, string]>([
   ['an output with acks=0 that another group reads', dropsMails([FEEDER]), PARALLEL, 1, 'RISK refusedWithoutAck'],
   ['parallel inputs with random names', dropsMails([FEEDER, randomTopic(UNCAUSED, 't3'), randomTopic(UNCAUSED, 't4')]), RANDOM, 0, 'the writes to t2 have acks=0'],
   ['an output whose random name resembles an input', dropsMails([FEEDER, randomTopic(UNCAUSED, 't3')]), RANDOM, 1, 'RISK refusedWithoutAck'],
-  ["a relay with a test's consumer, which needs no run without deliveries", never, { writers: [FEEDER, { ...OUTPUT, echoesInput: true }], readers: [BILLING, readerOf('bills', 't')] }, 0, 'covered 10 of 10 points in 8 runs'],
-  ['an output whose reader leaves without a commit, which needs none either', never, { readers: [BILLING, { ...OBSERVER, topic: 'bills' }] }, 0, 'covered 10 of 10 points in 8 runs'],
+  ["a relay with a test's consumer, which needs no run without deliveries", never, { writers: [FEEDER, { ...OUTPUT, echoesInput: true }], readers: [BILLING, readerOf('bills', 't')] }, 0, 'covered 11 of 11 points in 9 runs'],
+  ['an output whose reader leaves without a commit, which needs none either', never, { readers: [BILLING, { ...OBSERVER, topic: 'bills' }] }, 0, 'covered 11 of 11 points in 9 runs'],
   ["a second test's input before the first group's auto-commit", failsOwnInput, { ...PARALLEL, writers: [FEEDER, { ...MAILS, hasAcks: true }] }, 0, 'no bug found'],
   ['a monitor of an input and its output', breaksReader(1), MONITORED, 0, 'NOTE notIdempotent'],
   ['the handler beside that monitor', breaksReader(0), MONITORED, 1, 'client shop in group billing'],
@@ -266,23 +268,23 @@ it.each<[string, Script, Record<string, unknown>, number, string]>([
   ['a second stage that fails before its output', breaksReader(1), { ...LINGERING, writers: [FEEDER, OUTPUT, RECEIPTS] }, 1, 'RISK notIdempotent'],
   ['an output that a test also writes to', ignoresFailedBill, MIXED, 1, 'RISK sendErrorIgnored'],
   ['a producer with acks=0', never, { writers: [{ ...FEEDER, hasAcks: false }], readers: [] }, 0, 'a dropped connection, for the writes to orders'],
-  ['an accepted handler', (it) => isRepeat(it) && fails, { accept: ['notIdempotent'] }, 0, 'covered 10 of 10'],
-  ['a handler that a failed commit stops', (it) => it.kind === 'redeliver' && it.form?.timing !== 'retry' && { ...fails, fault: { mayHaveStopped: true } }, {}, 0, 'covered 10 of 10'],
+  ['an accepted handler', (it) => isRepeat(it) && fails, { accept: ['notIdempotent'] }, 0, 'covered 11 of 11'],
+  ['a handler that a failed commit stops', (it) => it.kind === 'redeliver' && it.form?.timing !== 'retry' && { ...fails, fault: { mayHaveStopped: true } }, {}, 0, 'covered 11 of 11'],
   ['a result that a second member loses', (it) => isVisit(it) && fails, {}, 1, 'RISK resultMissing'],
-  ['a test that ends before its commit', (it) => isVisit(it) && { ...fails, readers: [{ ...BILLING, isCaughtUp: false }] }, {}, 0, 'covered 9 of 10'],
-  ['a test that bears no delay', (it) => it.kind === 'secondMember' && fails, {}, 0, 'covered 9 of 10'],
-  ['a test that bears a short delay', (it) => it.kind === 'secondMember' && it.form?.timing !== 'immediate' && fails, {}, 0, 'covered 10 of 10'],
+  ['a test that ends before its commit', (it) => isVisit(it) && { ...fails, readers: [{ ...BILLING, isCaughtUp: false }] }, {}, 0, 'covered 10 of 11'],
+  ['a test that bears no delay', (it) => it.kind === 'secondMember' && fails, {}, 0, 'covered 10 of 11'],
+  ['a test that bears a short delay', (it) => it.kind === 'secondMember' && it.form?.timing !== 'immediate' && fails, {}, 0, 'covered 11 of 11'],
   ['a finding in an impatient test', (it) => it.kind === 'secondMember' && { ...fails, risk: 'commitNotOwned' }, {}, 1, 'RISK commitNotOwned'],
   ['a library that keeps revoked records', () => ({ risk: 'commitNotOwned' }), { readers: [{ ...BILLING, library: 'platformatic' }] }, 0, 'NOTE commitNotOwned'],
   ['a bug behind an impatient test', impatientThenBuggy, TWO_TESTS, 1, 'RISK notIdempotent: client shop in group mail'],
   ['a retried test with a new group', () => RENAMED, { kinds: ['redeliver'] }, 0, 'covered 0 of 1 point in 2 runs'],
   ['a retried test with the same group', (it) => isRepeat(it) && RESENT, {}, 0, 'the test runner may have retried'],
   ["a producer's own retry", (it) => it.form?.timing === 'retry' ? RESENT : { fault: { isIncomplete: true } }, { kinds: ['redeliver'] }, 0, 'covered 1 of 1'],
-  ["a producer's retry after a held acknowledgement", () => ({ ...RESENT, risk: 'storedTwice' }), {}, 0, 'covered 10 of 10'],
-  ['a failed write whose fate is unknown', unknownFateIn('bills'), { kinds: ['failWrite'] }, 0, 'covered 0 of 2'],
-  ['such a write to another topic', unknownFateIn('mails'), { kinds: ['failWrite'] }, 0, 'covered 2 of 2'],
-  ['a group that reads only dead letters', (it) => it.kind === 'failWrite' && { ...RENAMED, writers: [] }, {}, 0, 'covered 10 of 10'],
-  ['a group that reads only in a slow run', () => TWO_TESTS, {}, 0, 'covered 10 of 10'],
+  ["a producer's retry after a held acknowledgement", () => ({ ...RESENT, risk: 'storedTwice' }), {}, 0, 'covered 11 of 11'],
+  ['a failed write whose fate is unknown', unknownFateIn('bills'), { kinds: ['failWrite'] }, 0, 'covered 0 of 3'],
+  ['such a write to another topic', unknownFateIn('mails'), { kinds: ['failWrite'] }, 0, 'covered 3 of 3'],
+  ['a group that reads only dead letters', (it) => it.kind === 'failWrite' && { ...RENAMED, writers: [] }, {}, 0, 'covered 11 of 11'],
+  ['a group that reads only in a slow run', () => TWO_TESTS, {}, 0, 'covered 11 of 11'],
   ['a finding in a control run', (it) => it.kind === 'killWorker' ? fails : { risk: 'restartSkipped' }, { worker: 'w', kinds: ['killWorker'] }, 1, 'To repeat it: killWorker'],
   ['a kind that never arrives', unreached, { failOn: ['untested'] }, 0, 'incomplete: a second member'],
   ['a named kind that never arrives', unreached, NAMED, 1, 'no point of secondMember'],
@@ -294,6 +296,77 @@ it.each<[string, Script, Record<string, unknown>, number, string]>([
   ['a seed that breaks a patient test', (it) => isVisit(it) && fails, SEED, 3, 'again in 3 of 3'],
 ])('the verdict for %s', async (_, script, options, status, text) => {
   expect(await judge(script, options)).toMatchObject({ status, text: expect.stringContaining(text) });
+});
+
+const SHARED_GROUP = { readers: [{ ...BILLING, deliveryCount: 3 }] };
+const isCopy = ({ form }: ChaosPlan): boolean => form?.copiedTopics !== undefined;
+const chargesTwice: Script = (it) => isRepeat(it) && !isCopy(it) && { ...fails, writers: COPIED };
+const outlasts: Script = ({ form }) => !!form?.isRetriable && { fault: { isIncomplete: true } };
+const RELAY = { writers: [FEEDER], readers: [] };
+const losesRows =
+  (result: Result = {}): Script =>
+  ({ form }) =>
+    !!form?.isSource && { writers: [], fault: { isSource: true }, ...result };
+const FED = { writers: [FEEDER] };
+const WAITS = { ...fails, durationMs: 20_000 };
+const BAD = { kinds: ['badRecord'] };
+const COMMITTED = { fault: { reach: 'committed' } };
+const FETCHED = { fault: { reach: 'fetched' } };
+const atBadRecord =
+  (bad: Result, valid: Result = COMMITTED): Script =>
+  ({ form }) =>
+    form?.value === 'valid' ? valid : bad;
+/** The second test's input follows a read of the first, whose consumer is still closing. */
+const NEXT_TEST = {
+  kinds: ['failWrite'],
+  writers: [FEEDER, { ...FEEDER, name: 'mails test', inputs: ['orders billing'] }],
+  readers: [BILLING, readerOf('mails', 'mailer')],
+};
+const blamesMails =
+  (starved: Result): Script =>
+  ({ kind }) =>
+    kind === 'failWrite' ? { risk: 'sendErrorIgnored' } : starved;
+
+// biome-ignore format: one case a line
+it.each<[string, Script, Record<string, unknown>, number, string]>([
+  ['a later test that a repeat breaks', (it) => isRepeat(it) && !!it.form?.isLater && fails, SHARED_GROUP, 1, 'RISK notIdempotent'],
+  ['a later test that bears no delay', (it) => !!it.form?.isLater && fails, SHARED_GROUP, 0, 'the delay or the rebalance alone'],
+  ['a double effect beside a copy in the output', chargesTwice, {}, 1, 'RISK notIdempotent'],
+  ['that effect, if the control could not copy the output', (it) => isCopy(it) ? { fault: { isIncomplete: true } } : chargesTwice(it), {}, 0, 'because of duplicates'],
+  ['a client that outlasts an outage', outlasts, {}, 0, 'the client was still retrying'],
+  ['a client that gives up soon in an outage', ({ form }) => !!form?.isRetriable && { risk: 'notResent' }, { kinds: ['failWrite'] }, 0, '3 of 3 points'],
+  ['a relay that does not repeat a write', losesRows(), RELAY, 0, 'QUESTION writeNotRetried'],
+  ['that relay, with --fail-on risk', losesRows(), { ...RELAY, failOn: ['risk'] }, 0, 'QUESTION writeNotRetried'],
+  ['that relay, with its own option', losesRows(), { ...RELAY, failOn: ['writeNotRetried'] }, 1, 'RISK writeNotRetried'],
+  ['a relay that repeats the write', losesRows({ fault: { isSource: true, isResent: true } }), RELAY, 0, '4 of 4 points'],
+  ['a test that fails at once when its input is refused', losesRows(fails), FED, 0, 'the command failed at once'],
+  ['a test that waits for a refused record', losesRows(WAITS), FED, 0, 'QUESTION writeNotRetried'],
+  ['a consumer that skips bad records', atBadRecord(COMMITTED), BAD, 0, '4 of 4 points in 5 runs'],
+  ['a consumer that stops at a bad record', atBadRecord({ ...WAITS, ...FETCHED }), BAD, 1, 'RISK consumerStuck'],
+  ['a consumer that loops in a hasty test', atBadRecord({ ...fails, fault: { reach: 'fetched', isLooping: true } }), BAD, 1, 'RISK consumerStuck'],
+  ['a stuck consumer whose test also counts records', atBadRecord({ ...WAITS, ...FETCHED }, { ...fails, ...COMMITTED }), BAD, 1, 'RISK consumerStuck'],
+  ['a test that counts the bad record', atBadRecord({ ...WAITS, ...COMMITTED }), BAD, 0, 'may only count or reject'],
+  ['such a test whose group commits too late', atBadRecord({ ...WAITS, ...FETCHED }, { ...WAITS, ...FETCHED }), BAD, 0, 'commits nothing behind a valid record'],
+  ['a test that rejects the bad record at once', atBadRecord({ ...fails, ...FETCHED }), BAD, 0, 'without waiting'],
+  ["a bad record and only a test's own consumer", atBadRecord({ ...WAITS, ...FETCHED }), { ...BAD, writers: [FEEDER], readers: [OBSERVER] }, 0, 'in 1 run'],
+  ["a test's input that looks like an ignored output", blamesMails({}), NEXT_TEST, 0, "the write is a test's own input"],
+  ['such an input with the keys of the first test', blamesMails({}), { ...NEXT_TEST, writers: [FEEDER, { ...NEXT_TEST.writers[1], echoesInput: true }] }, 0, "the write is a test's own input"],
+  ['an ignored output that stops without its input', blamesMails({ writers: [FEEDER] }), NEXT_TEST, 1, 'RISK sendErrorIgnored'],
+])('the verdict for %s', async (_, script, options, status, text) => {
+  expect(await judge(script, options)).toMatchObject({ status, text: expect.stringContaining(text) });
+});
+
+it('tries the slow faults only when the postponed points of the others are done', async () => {
+  const { plans } = await judge((it) => hitCount(it) > 1 && { streamCount: 1 }, SHARED_GROUP);
+  const isSlow = plans.map(({ form }) => !!(form?.isLater || form?.isRetriable));
+  expect(isSlow.slice(isSlow.indexOf(true))).toEqual([true, true]);
+});
+
+it('goes straight to the group that a bad record has stopped', async () => {
+  const fault = (at: number) => ({ reach: at === 11 ? 'fetched' : 'committed' });
+  const { text, plans } = await judge(atBadRecord({ ...WAITS, fault }), { ...BAD, readers: SIXTEEN });
+  expect(text).toContain('RISK consumerStuck: client shop in group g11 ');
+  expect(plans.map(hitCount)).toEqual([16, 1, 1, 1]);
 });
 
 it('a failure that does not happen again is no finding', async () => {

@@ -17,6 +17,13 @@ it.each<[Fault, string, FaultForm, string[]]>([
   [{ type: 'rebalance', timing: 'lastRecord' }, 'redeliver', { timing: 'lastRecord', keepsCommits: true }, []],
   [{ type: 'withhold', durationMs: 0 }, 'secondMember', { stallMs: 0 }, []],
   [{ type: 'split', delayMs: 1500 }, 'redeliver', { splitMs: 1500 }, []],
+  [{ type: 'refuse', count: 1, isSource: true }, 'failWrite', { variant: 0, isSource: true }, []],
+  [{ type: 'outage' }, 'failWrite', { isRetriable: true }, []],
+  [{ type: 'insert', value: 'empty' }, 'badRecord', { value: 'empty' }, ['insert']],
+  [{ type: 'insert', value: 'valid' }, 'badRecord', { value: 'valid' }, []],
+  [{ type: 'rewind', timing: 'heldAck', isLater: true }, 'redeliver', { timing: 'heldAck', isLater: true }, ['rebalance', 'withhold']],
+  [{ type: 'withhold', durationMs: 9, isLater: true }, 'secondMember', { stallMs: 9, isLater: true }, []],
+  [{ type: 'copy', topics: ['bills'], ackDelayMs: 9 }, 'redeliver', { copiedTopics: ['bills'], stallMs: 9 }, []],
 ])('the fault %j is requested as %s with %j, and has the controls %j', (fault, kind, form, controls) => {
   expect([kindOf(fault), formOf(fault)]).toEqual([kind, form]);
   expect(faultOf(kindOf(fault), form)).toEqual(fault);

@@ -59,7 +59,10 @@ it('a finding fails every mode exactly if it is a loss', () => {
 const CONDITIONS: Readonly<Record<string, string>> = {
   'mode exactlyOnce': 'with `--exactly-once`',
   'fault none': 'in the run without faults',
-  'fault none,rollingRestart,failWrite,slowAck,killWorker':
+  'fault none,rollingRestart,secondMember,redeliver,slowAck,killWorker,badRecord':
+    'except after `failWrite`',
+  'role handler': "unless the write is a test's own input",
+  'fault none,rollingRestart,failWrite,slowAck,killWorker,badRecord':
     'except after `redeliver` and `secondMember`',
   'killed no': 'unless the worker was killed',
   'cutOff no': 'unless a timeout may have cut off a producer that was waiting',

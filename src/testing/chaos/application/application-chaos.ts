@@ -149,6 +149,10 @@ export abstract class ApplicationChaos implements Trigger {
     return resume;
   }
 
+  protected delayAck(seen: SeenRequest, delayMs: number): void {
+    if (delayMs > 0 && seen.request['acks'] !== 0) this.hitNow(seen, { delayMs });
+  }
+
   /** Applies a rule until the returned function is called, or chaos stops. */
   protected insert(rule: FaultRule): () => void {
     const drop = this.faults.insert(rule);

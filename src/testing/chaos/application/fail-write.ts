@@ -1,10 +1,11 @@
-/** Refuses a write of a consuming application with an error that no client library retries. */
+/** Refuses a write with an error that no client library retries. Without `isSource`, the write must follow a read. */
 import { formatCount } from '../../../broker/core/why/formatting.ts';
 import { ApiKey } from '../../../protocol/api-keys.ts';
 import type { ProduceRequest } from '../../../protocol/generated/produce.ts';
 import { recordDigests } from '../../../protocol/records/record-digests.ts';
 import { partitionNameOf } from '../../audit/watch.ts';
 import type { SeenRequest } from '../../faults/seen-request.ts';
+import type { FaultOptions } from '../../faults/types.ts';
 import type { ApplicationKind, ApplicationPlan } from '../../verdict/faults/chaos-kinds.ts';
 import { VARIANTS } from '../../verdict/faults/fault.ts';
 import { ordinal, producerText } from '../../verdict/faults/fault-text.ts';
@@ -12,13 +13,20 @@ import { ApplicationChaos } from './application-chaos.ts';
 
 /** No other write fails for this long, because it may be the dead letter. */
 const RECOVERY_MS = 5000;
-const ERROR = 'INVALID_RECORD';
 
-type Refusal = { readonly plan: ApplicationPlan; readonly digest: number; count: number };
+export type Refusal = {
+  readonly plan: ApplicationPlan;
+  readonly topic: string;
+  readonly digest: number;
+  count: number;
+};
 
 export class FailWrite extends ApplicationChaos {
   protected readonly kind: ApplicationKind = 'failWrite';
   protected readonly apiKeys: readonly number[] = [ApiKey.Produce];
+  protected readonly error: NonNullable<FaultOptions['error']> = 'INVALID_RECORD';
+  private readonly isSource: boolean =
+    this.context.fault.type === 'refuse' && this.context.fault.isSource === true;
   private readonly byTopic: Map<string, Refusal> = new Map();
   private refusedAtMs: number = -Infinity;
 
@@ -30,7 +38,11 @@ export class FailWrite extends ApplicationChaos {
         const { topic } = partitionNameOf(seen.node, data, partition);
         const refusal = records && this.findRefusal(seen, topic, records);
         if (refusal === null) continue;
-        this.hitNow(seen, { topic, partition, error: ERROR, when: 'before' });
+        if (!this.refuses(refusal)) {
+          this.amend(refusal.plan, { isResent: true });
+          continue;
+        }
+        this.hitNow(seen, { topic, partition, error: this.error, when: 'before' });
         this.refusedAtMs = seen.node.nowMs;
         const retryCount = refusal.count++;
         const retries =
@@ -39,27 +51,37 @@ export class FailWrite extends ApplicationChaos {
         this.note(refusal.plan, seen, {
           moment: 'write',
           topic,
-          text: `The ${write} failed with ${ERROR}${retries}.`,
+          text: `The ${write} failed with ${this.error}${retries}.`,
+          ...(this.isSource && { isSource: true }),
         });
         return;
       }
     }
   }
 
+  /** Returns whether this attempt to write the record fails. The first one does. */
+  protected refuses({ count, plan }: Refusal): boolean {
+    return count < VARIANTS.refusalCount[plan.variant];
+  }
+
   private findRefusal(seen: SeenRequest, topic: string, records: Buffer): Refusal | null {
     const known = this.byTopic.get(topic);
     if (known !== undefined) {
-      const isActive = known.count < VARIANTS.refusalCount[known.plan.variant];
-      return isActive && recordDigests(records).includes(known.digest) ? known : null;
+      const isOver = this.injected.get(known.plan.id)?.isResent;
+      return !isOver && recordDigests(records).includes(known.digest) ? known : null;
     }
     const clientId = seen.clientId ?? '';
     const { aim } = this.context;
     const key = aim === null ? topic : `${topic} ${clientId}`;
     // A plan recognizes random names by their order, so it must see every stream.
-    if (aim?.planOf(key) === null || seen.node.nowMs - this.refusedAtMs < RECOVERY_MS) return null;
-    const plan = this.faults.audit.hasInput(clientId, topic) ? this.next(key) : null;
+    if (aim?.planOf(key) === null) return null;
+    const isDue =
+      this.isSource ||
+      (seen.node.nowMs - this.refusedAtMs >= RECOVERY_MS &&
+        this.faults.audit.hasInput(clientId, topic));
+    const plan = isDue ? this.next(key) : null;
     if (plan === null) return null;
-    const refusal = { plan, digest: recordDigests(records)[0] ?? 0, count: 0 };
+    const refusal = { plan, topic, digest: recordDigests(records)[0] ?? 0, count: 0 };
     this.byTopic.set(topic, refusal);
     return refusal;
   }

@@ -13,7 +13,7 @@ import type { Membership } from '../../faults/events/event-targets.ts';
 import type { FaultRule } from '../../faults/fault-rule.ts';
 import { partitionsOf, type SeenRequest } from '../../faults/seen-request.ts';
 import type { ApplicationPlan } from '../../verdict/faults/chaos-kinds.ts';
-import { type Timing, timingOf } from '../../verdict/faults/fault.ts';
+import { scopeOf, type Timing, timingOf } from '../../verdict/faults/fault.ts';
 import { ApplicationChaos } from './application-chaos.ts';
 
 /** A fault that begins at a later request delays the member's responses until the heartbeat instead. */
@@ -51,7 +51,7 @@ export abstract class GroupChaos extends ApplicationChaos {
   /** The next two are keyed by member id. */
   private readonly heartbeatsMs: RecentItems<number> = new RecentItems(GROUPS_MAX);
   private readonly awaited: Map<string, AwaitedHeartbeat> = new Map();
-  /** The acknowledgement of the first write to each topic, if it is held. */
+  /** The acknowledgement of the first write to each topic if it is held, or of the latest that a later round holds. */
   private readonly acks: RecentItems<FaultRule | null> = new RecentItems(GROUPS_MAX);
   private readonly acksByConnection: WeakMap<object, string> = new WeakMap();
   /** Until when the fetches of each client id return quickly. */
@@ -137,10 +137,11 @@ export abstract class GroupChaos extends ApplicationChaos {
     const earlier = this.acksByConnection.get(seen.requester);
     const topic = partitionsOf(seen)[0]?.topic;
     if (earlier !== undefined && earlier !== topic) this.releaseAck(earlier);
-    if (topic === undefined || seen.request['acks'] === 0 || this.acks.find(topic) !== undefined)
-      return;
+    if (topic === undefined || seen.request['acks'] === 0) return;
+    const isFirst = this.acks.find(topic) === undefined;
+    if (!isFirst && !scopeOf(this.context.fault).isLater) return;
     const rule = this.holdsAckOf(topic) ? this.hitNow(seen, { delayMs: ACK_MS_MAX }) : null;
-    this.acks.put(topic, rule);
+    if (isFirst || rule !== null) this.acks.put(topic, rule);
     if (rule === null) return;
     rule.delayMsMax = ACK_WITHOUT_READER_MS;
     this.acksByConnection.set(seen.requester, topic);

@@ -2,6 +2,7 @@
  * Delivers processed records again, as after a crash before their commit. The group's commits store its earlier offsets
  * until the member has rejoined. Commits in transactions are left alone, because no crash separates them from their output.
  */
+import { groupBy } from '../../../base/collections/maps.ts';
 import { RecentItems } from '../../../base/collections/recent-items.ts';
 import { topicPartitionKey } from '../../../client/partition-offsets.ts';
 import { nowMs } from '../../../platform/real-time.ts';
@@ -21,12 +22,13 @@ import {
 import { hasTrait } from '../../verdict/clients.ts';
 import { isEagerAssignor } from '../../verdict/faults/assignors.ts';
 import type { ApplicationKind, ApplicationPlan } from '../../verdict/faults/chaos-kinds.ts';
-import { BATCH_MS, VARIANTS } from '../../verdict/faults/fault.ts';
-import { ordinal } from '../../verdict/faults/fault-text.ts';
+import { BATCH_MS, scopeOf, VARIANTS } from '../../verdict/faults/fault.ts';
+import { type ChaosFault, ordinal } from '../../verdict/faults/fault-text.ts';
 import { byAssignment, byLookup } from '../../verdict/model/attribution.ts';
 import { looksUpOffsets } from '../offset-lookup.ts';
 import { GROUP_API_KEYS, GroupChaos, SLOWED_MS_MAX, SLOWED_RESPONSE_MS } from './group-chaos.ts';
 import { LastRecord } from './last-record.ts';
+import { LaterRounds, mergeRounds } from './later-rounds.ts';
 
 const PARTITIONS_MAX = 10_000;
 /** A member that still fetches this long after a repeat has had time to handle it. */
@@ -73,6 +75,9 @@ export class Redeliver extends GroupChaos {
   private readonly positions: RecentItems<Position> = new RecentItems(PARTITIONS_MAX);
   /** The rewinds that have not settled, by group id. */
   private readonly rewinds: Map<string, Rewind> = new Map();
+  private readonly later: LaterRounds | null = scopeOf(this.context.fault).isLater
+    ? new LaterRounds((gap) => this.faults.audit.addGap(gap))
+    : null;
   private hasTransactions: boolean = false;
 
   override beforeResponse(seen: SeenRequest, fetched: readonly FetchedPartition[]): void {
@@ -80,33 +85,53 @@ export class Redeliver extends GroupChaos {
     // A seed cannot know yet whether this group commits in transactions.
     if (this.hasTransactions && this.context.aim === null) return;
     for (const membership of findMemberships(this.faults.events.brokers, {}, { seen, fetched })) {
-      const { groupId } = membership.group;
-      for (const { topic } of fetched) {
-        const plan = this.planOf(this.streamOf(groupId, topic));
-        if (plan === null || this.injected.has(plan.id) || this.rewinds.has(groupId)) continue;
-        const { fault } = this.context;
-        if (fault.type === 'split') {
-          if (this.next(this.streamOf(groupId, topic)))
-            this.withholdLast(seen, topic, fault.delayMs);
-          continue;
-        }
-        if ((this.timingOf(plan) ?? 'immediate') === 'immediate') continue;
-        const names = fetched.filter((it) => it.topic === topic).map(topicPartitionKey);
-        const offsets = new Map(
-          names.map((it) => [
-            it,
-            this.positions.find(`${it} ${seen.clientId}`)?.offset ?? Infinity,
-          ]),
-        );
-        const rewind = this.begin(seen, { plan, membership, topic, offsets });
-        if (this.timingOf(plan) === 'lastRecord') {
-          rewind.withheld = this.withholdLast(seen, topic, LAST_RECORD_MS_MAX);
-          this.hurry(seen);
-          const taken = this.wait(BATCH_MS);
-          this.atHeartbeat(membership, () => taken.then(() => this.rebalance(rewind)));
-        } else this.deliverAtHeartbeat(seen, topic, membership, () => this.rebalance(rewind));
-      }
+      for (const [topic, partitions] of groupBy(fetched, (it) => it.topic))
+        this.onDelivery(seen, membership, topic, partitions);
     }
+  }
+
+  override list(): ChaosFault[] {
+    return this.later === null ? super.list() : mergeRounds(super.list());
+  }
+
+  protected override holdsAckOf(topic: string): boolean {
+    if (!super.holdsAckOf(topic)) return false;
+    if (this.later === null) return true;
+    return (
+      ![...this.rewinds.values()].some((it) => it.topic === topic) && this.later.takeWrite(topic)
+    );
+  }
+
+  private onDelivery(
+    seen: SeenRequest,
+    membership: Membership,
+    topic: string,
+    fetched: readonly FetchedPartition[],
+  ): void {
+    const { groupId } = membership.group;
+    const stream = this.streamOf(groupId, topic);
+    const own = this.planOf(stream);
+    if (own === null || this.injected.has(own.id) || this.rewinds.has(groupId)) return;
+    const offsets = new Map(
+      fetched
+        .map(topicPartitionKey)
+        .map((it) => [it, this.positions.find(`${it} ${seen.clientId}`)?.offset ?? Infinity]),
+    );
+    const plan = this.later === null ? own : this.later.takeDelivery(own, topic, offsets);
+    if (plan === null) return;
+    const { fault } = this.context;
+    if (fault.type === 'split') {
+      if (this.later !== null || this.next(stream)) this.withholdLast(seen, topic, fault.delayMs);
+      return;
+    }
+    if ((this.timingOf(plan) ?? 'immediate') === 'immediate') return;
+    const rewind = this.begin(seen, { plan, membership, topic, offsets });
+    if (this.timingOf(plan) === 'lastRecord') {
+      rewind.withheld = this.withholdLast(seen, topic, LAST_RECORD_MS_MAX);
+      this.hurry(seen);
+      const taken = this.wait(BATCH_MS);
+      this.atHeartbeat(membership, () => taken.then(() => this.rebalance(rewind)));
+    } else this.deliverAtHeartbeat(seen, topic, membership, () => this.rebalance(rewind));
   }
 
   private withholdLast({ clientId }: SeenRequest, topic: string, durationMs: number): Withheld {
@@ -217,7 +242,7 @@ export class Redeliver extends GroupChaos {
   private onRepeat(rewind: Rewind, name: string, offset: number): void {
     const { plan, membership, startMs } = rewind;
     rewind.repeatedAtMs = nowMs();
-    const crash = `a crash before its ${ordinal(plan.position)} commit`;
+    const crash = `a crash before its ${this.commitText(plan)}`;
     const text = `Group ${membership.group.groupId} received ${name} again from offset ${offset}, as after ${crash}.`;
     this.amend(plan, {
       text,
@@ -271,7 +296,8 @@ export class Redeliver extends GroupChaos {
 
   private beginAtCommit(seen: SeenRequest): Rewind | null {
     const [membership] = findMemberships(this.faults.events.brokers, {}, { seen });
-    if (membership === undefined || this.context.fault.type === 'split') return null;
+    if (membership === undefined || this.later !== null || this.context.fault.type === 'split')
+      return null;
     const offsets = this.offsetsBefore(seen, membership);
     const topic = partitionsOf(seen).find((it) => offsets.has(topicPartitionKey(it)))?.topic;
     if (topic === undefined) return null;
@@ -305,7 +331,7 @@ export class Redeliver extends GroupChaos {
       repeatedAtMs: null,
     };
     this.rewinds.set(groupId, rewind);
-    const text = `The ${ordinal(plan.position)} commit of group ${groupId} was undone, but no member fetched its records again.`;
+    const text = `The ${this.commitText(plan)} of group ${groupId} was undone, but no member fetched its records again.`;
     this.note(plan, seen, {
       moment: 'commit',
       text,
@@ -314,6 +340,10 @@ export class Redeliver extends GroupChaos {
       reader: `${topic} ${groupId}`,
     });
     return rewind;
+  }
+
+  private commitText({ position }: ApplicationPlan): string {
+    return `${this.later === null ? ordinal(position) : 'next'} commit`;
   }
 
   private rebalance(rewind: Rewind): Promise<void> {

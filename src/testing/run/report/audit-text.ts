@@ -2,6 +2,7 @@
 
 import { printableText } from '../../../base/text/printable-text.ts';
 import { formatCount, numberText } from '../../../broker/core/why/formatting.ts';
+import { isQuestion } from '../../verdict/findings/acceptance.ts';
 import { findingText, type RunFinding, type Verdict } from './verdict.ts';
 
 /** The number of findings of one kind that the text lists. */
@@ -34,6 +35,11 @@ export function verdictLine(verdict: Verdict): string {
   return `odradek audit: ${parts.join(', ')} (${traffic}${scope})`;
 }
 
+function labelOf({ kind, severity, fails }: RunFinding): string {
+  if (fails !== false) return severity.toUpperCase();
+  return isQuestion(kind) ? 'QUESTION' : 'NOTE';
+}
+
 /** Lists the findings by kind, each kind with its fixes. */
 export function findingLines(findings: readonly RunFinding[]): string[] {
   return [...new Set(findings.map(({ kind }) => kind))].flatMap((kind) => {
@@ -41,12 +47,13 @@ export function findingLines(findings: readonly RunFinding[]): string[] {
     const listed = ofKind.slice(0, LISTED_MAX);
     const omittedCount = ofKind.length - listed.length;
     return [
-      ...listed.map(
-        (it) =>
-          `${it.fails === false ? 'NOTE' : it.severity.toUpperCase()} ${kind}: ${printableText(findingText(it))}`,
-      ),
+      ...listed.map((it) => `${labelOf(it)} ${kind}: ${printableText(findingText(it))}`),
       ...(omittedCount > 0 ? [`  and ${omittedCount} more of this kind, which --json lists`] : []),
-      ...new Set(listed.filter((it) => it.fails !== false).map(({ fix }) => `  fix: ${fix}`)),
+      ...new Set(
+        listed
+          .filter((it) => it.fails !== false || isQuestion(kind))
+          .map(({ fix }) => `  fix: ${fix}`),
+      ),
     ];
   });
 }

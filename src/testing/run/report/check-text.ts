@@ -30,6 +30,13 @@ const POINT_TEXTS: Readonly<Partial<Record<Reason, string>>> = {
     'inconclusive: the input was already committed, which is a bug if it causes this write: add --expect-keys',
   unknownFate:
     'inconclusive: the audit cannot tell whether a failed write was given up: add --expect-keys or --expect-values',
+  outlasted: 'the client was still retrying when the outage or the command ended',
+  notPassed: 'the group received the bad record, but committed no record behind it',
+  ownInput: "the write is a test's own input, because it also happens without any delivery",
+  question:
+    'inconclusive: the write was not repeated, and the broker cannot tell whether its error was reported',
+  reported:
+    "inconclusive: the command failed at once, as it does if the write is a test's input and its error is reported",
 };
 
 /** What follows the words for a failed command. */
@@ -40,6 +47,12 @@ const FAILURE_REMARKS: Readonly<Partial<Record<Reason, string>>> = {
   uncommitted: ', but nothing shows a lost record',
   fixedCount: ', perhaps because the test takes a fixed number of records',
   impatient: ', but the delay or the rebalance alone can explain that',
+  stuck: ', which a valid record in its place does not explain',
+  movedOn:
+    ', but the group committed records behind the bad one, so the test may only count or reject that record',
+  failedAtOnce:
+    " without waiting, so the broker cannot tell a consumer's crash from a test that rejects the bad record",
+  noCommits: ', but the group also commits nothing behind a valid record',
   unrepeated: ', but that did not happen again',
   batches: ', but it also fails without a repeat if the records arrive in two batches',
 };
@@ -48,10 +61,14 @@ const FAILURE_REMARKS: Readonly<Partial<Record<Reason, string>>> = {
 export function failureDetail(reason: Reason, trial: Trial, observer?: Reader): string {
   const remark =
     reason === 'observer'
-      ? `, but the repeat has reached group ${observer!.group}, which seems to be a test's own consumer`
+      ? `, but the fault has reached group ${observer!.group}, which seems to be a test's own consumer`
       : FAILURE_REMARKS[reason];
   assert(remark !== undefined, 'each reason of a failure has its words');
   return `${failureText(trial)}${remark}`;
+}
+
+export function endingText(trial: Trial): string {
+  return failureText(trial) ?? 'the command passed';
 }
 
 export function missOf(reason: Reason, trial: Trial, observer?: Reader): Miss {

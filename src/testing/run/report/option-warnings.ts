@@ -12,7 +12,18 @@ const NEEDED_FAULTS: readonly (readonly [AuditKind, string, ChaosKind])[] = [
   ['commitNotOwned', 'is unlikely', 'secondMember'],
 ];
 
-const CHECK_KINDS: readonly AuditKind[] = ['notIdempotent', 'resultMissing', 'outputRepeated'];
+const NEEDED_CHECK_FAULTS: readonly (readonly [AuditKind, ChaosKind])[] = [
+  ['consumerStuck', 'badRecord'],
+  ['writeNotRetried', 'failWrite'],
+];
+
+const CHECK_KINDS: readonly AuditKind[] = [
+  'notIdempotent',
+  'resultMissing',
+  'outputRepeated',
+  'consumerStuck',
+  'writeNotRetried',
+];
 
 /** The findings about an application's own code. */
 const APPLICATION_KINDS: readonly AuditKind[] = [
@@ -42,6 +53,9 @@ export function failOnWarnings(
     warnings.push(
       '--fail-on outputMissing: this finding cannot occur without --expect-keys or --expect-values',
     );
+  for (const [kind, fault] of isCheck ? NEEDED_CHECK_FAULTS : [])
+    if (failOn.includes(kind) && !injected.includes(fault))
+      warnings.push(`--fail-on ${kind}: this finding cannot occur without --inject ${fault}`);
   for (const kind of isCheck ? [] : CHECK_KINDS)
     if (failOn.includes(kind))
       warnings.push(`--fail-on ${kind}: this finding cannot occur without --check`);

@@ -1,6 +1,7 @@
 /** The result of `odradek run --audit` or `--chaos`, and what in it fails the job. */
 
 import type { ChaosKind } from '../../verdict/faults/chaos-kinds.ts';
+import { isQuestion } from '../../verdict/findings/acceptance.ts';
 import type { AuditFinding, AuditReport } from '../../verdict/findings/report-types.ts';
 
 /** Under chaos, a finding names the first run that had it. Its seed is null for the run without faults. */
@@ -32,7 +33,8 @@ export function isFailing(
   { kind, severity, fails }: RunFinding,
   failOn: readonly string[],
 ): boolean {
-  return fails === true || severity === 'loss' || failOn.includes('risk') || failOn.includes(kind);
+  if (fails === true || severity === 'loss' || failOn.includes(kind)) return true;
+  return failOn.includes('risk') && !isQuestion(kind);
 }
 
 export function runName({ seed, inject }: Pick<RunFinding, 'seed' | 'inject'>): string {

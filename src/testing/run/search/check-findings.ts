@@ -25,14 +25,16 @@ export class CheckFindings {
 
   /** Adds the findings of the audit, and those of a comparison with the run without faults. */
   addRun(trial: Trial): void {
-    const { baseline, mode } = this.runs;
-    const verdictOf = (it: AuditFinding): Verdict => judge(surveyFinding(mode, trial, it)).verdict;
+    const { baseline } = this.runs;
+    const verdictOf = (it: AuditFinding): Verdict =>
+      judge(surveyFinding(this.runs, trial, it)).verdict;
     if (trial.inject === 'redeliver') baseline.learnFromRepeat(trial.traffic);
-    this.add(trial, trial.audit.risks, verdictOf);
+    const risks = trial.audit.risks.filter((it) => verdictOf(it) !== 'pass');
+    this.add(trial, risks, verdictOf);
     this.add(trial, repeatedOutputs(baseline, trial), verdictOf);
   }
 
-  /** Adds the finding of a failed command, whose verdict its control runs have decided. */
+  /** Adds a finding that rests on the command's result, and whose verdict the search has decided. */
   addFailure(trial: Trial, finding: AuditFinding, verdict: Verdict): void {
     this.add(trial, [finding], () => verdict);
   }

@@ -1,6 +1,6 @@
 /** Makes the further runs that the verdict table asks for, until it can say whether a failure is the application's. */
 import { assert } from '../../../base/assert.ts';
-import { BATCH_MS, controlsOf, type Fault } from '../../verdict/faults/fault.ts';
+import { BATCH_MS, controlsOf, type Fault, scopeOf, timingOf } from '../../verdict/faults/fault.ts';
 import type { Facts } from '../../verdict/judge/facts.ts';
 import { judge, type Reason, type Row } from '../../verdict/judge/table.ts';
 import { hasArrived, hasCommandFailed, type Trial } from '../../verdict/judge/trial.ts';
@@ -20,16 +20,16 @@ export async function explainFailure(facts: Facts, inquiries: Inquiries): Promis
 }
 
 /** Runs the controls that a fault declares, until one of them shows whether the command fails without the harm too. */
-export async function runControls(
-  fault: Fault,
-  { faults }: Trial,
-  run: RunControl,
-): Promise<Facts> {
-  for (const control of controlsOf(fault, Math.max(0, ...faults.map(({ heldMs = 0 }) => heldMs)))) {
+export async function runControls(fault: Fault, failed: Trial, run: RunControl): Promise<Facts> {
+  const { faults } = failed;
+  for (const control of controlsOf(fault, heldMsOf(failed))) {
     // A mere delay cannot tell a repeat that has broken the handler from a failed commit that has.
     if (control.type === 'withhold' && faults.some((it) => it.mayHaveStopped)) break;
     const trial = await run(control);
     if (!hasCommandFailed(trial)) return { control: 'passed' };
+    // A test may count the valid record. Its group has shown all the same that it commits what it handles.
+    if (control.type === 'insert' && trial.faults.some((it) => it.reach === 'committed'))
+      return { control: 'passed' };
     // A member that has not committed before it rejoins gets a repeat all the same, which spoils that control.
     if (!hasArrived(trial)) break;
   }
@@ -38,12 +38,33 @@ export async function runControls(
 
 /** Returns whether the command fails if its records merely arrive in two batches. */
 export async function dependsOnBatches(
+  fault: Fault,
   failed: readonly Trial[],
   run: RunControl,
 ): Promise<boolean> {
-  if (!hasCommandFailed(await run({ type: 'split', delayMs: BATCH_MS }))) return false;
+  const scope = scopeOf(fault);
+  if (!hasCommandFailed(await run({ type: 'split', delayMs: BATCH_MS, ...scope }))) return false;
   // A test that merely cannot wait for the second batch does not excuse the handler.
   if (failed.every(({ faults }) => faults.every(({ heldMs = 0 }) => heldMs >= BATCH_MS)))
     return true;
-  return !hasCommandFailed(await run({ type: 'withhold', durationMs: BATCH_MS }));
+  return !hasCommandFailed(await run({ type: 'withhold', durationMs: BATCH_MS, ...scope }));
+}
+
+/**
+ * Returns whether the command passes if the output in `topics` is merely stored twice. A test that was waiting for an
+ * acknowledgement in the failed run waits here too, so that it has the same chance to see the copies.
+ */
+export async function toleratesCopies(
+  fault: Fault,
+  failed: Trial,
+  topics: readonly string[],
+  run: RunControl,
+): Promise<boolean> {
+  const ackDelayMs = timingOf(fault) === 'heldAck' ? heldMsOf(failed) : 0;
+  const trial = await run({ type: 'copy', topics, ackDelayMs, ...scopeOf(fault) });
+  return hasArrived(trial) && !hasCommandFailed(trial);
+}
+
+function heldMsOf({ faults }: Trial): number {
+  return Math.max(0, ...faults.map(({ heldMs = 0 }) => heldMs));
 }

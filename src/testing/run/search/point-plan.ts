@@ -8,9 +8,14 @@ import type { ChaosKind } from '../../verdict/faults/chaos-kinds.ts';
 import { type Fault, kindOf } from '../../verdict/faults/fault.ts';
 import type { ChaosFault } from '../../verdict/faults/fault-text.ts';
 import {
+  findCopiedOutputs,
   findReachedObserver,
+  findRefusedWriter,
   findSuspect,
   mayHaveChangedBatches,
+  signBesideCopies,
+  signOfBadRecord,
+  surveyFinding,
   surveyPoint,
   surveyPointFailure,
   surveyRun,
@@ -20,23 +25,28 @@ import { faultAt, hasArrived, hasCommandFailed, type Trial } from '../../verdict
 import { Baseline } from '../../verdict/model/baseline.ts';
 import { mayMistakeInput, withoutFalseInputs } from '../../verdict/model/roles.ts';
 import type { Reader } from '../../verdict/model/traffic.ts';
-import { failedCommandFinding } from '../../verdict/rules/comparison-rules.ts';
+import {
+  abandonedWriteFinding,
+  failedCommandFinding,
+} from '../../verdict/rules/comparison-rules.ts';
 import { type Attempt, type Miss, PointQueue } from '../../verdict/search/point-queue.ts';
 import { type Point, planPoints, readerSites } from '../../verdict/search/points.ts';
 import type { ExitStatus } from '../foreground-command.ts';
 import { publishCheck } from '../report/check-report.ts';
-import { failureDetail, missOf, progressLine } from '../report/check-text.ts';
+import { endingText, failureDetail, missOf, progressLine } from '../report/check-text.ts';
 import { type Progress, pointResults, type SettledAttempt } from '../report/point-results.ts';
 import { beginReport } from '../report/publish.ts';
 import type { CampaignSettings, CheckSettings } from '../run-settings.ts';
 import { CheckFindings } from './check-findings.ts';
-import { dependsOnBatches, explainFailure, runControls } from './controls.ts';
+import { dependsOnBatches, explainFailure, runControls, toleratesCopies } from './controls.ts';
 import { InterruptedError } from './run-once.ts';
 import { MARGIN_PER_POINT_MS, Runs, type Site, type Step } from './runs.ts';
 import { type Plan, search } from './search.ts';
 
 /** A failed run is slow if it takes twice as long as the first, and this much more. A test has then usually timed out. */
 const SLOW_MARGIN_MS = 10_000;
+/** Records that are withheld for this long arrive in no run. */
+const STARVATION_MS = 24 * 3_600_000;
 
 /** The attempt is null for the run without faults. */
 type PointStep = Step & { readonly attempt: Attempt | null };
@@ -78,6 +88,7 @@ class PointPlan implements Plan<PointStep> {
   }
 
   async settle({ attempt }: PointStep, trial: Trial): Promise<void> {
+    await this.resolveDoubts(trial);
     this.findings.addRun(trial);
     if (attempt === null) return this.planFrom(trial);
     const { points } = attempt;
@@ -142,6 +153,25 @@ class PointPlan implements Plan<PointStep> {
     );
   }
 
+  /** Withholds the supposed input of each writer that a finding blames, but that may be a test's own. */
+  private async resolveDoubts(trial: Trial): Promise<void> {
+    const { runs } = this;
+    for (const finding of trial.audit.risks) {
+      if (judge(surveyFinding(runs, trial, finding)).reason !== 'starveInput') continue;
+      const { broker, writer } = findRefusedWriter(runs.baseline, trial, finding)!;
+      const { readers } = runs.baseline.scenes[broker]!;
+      const streams = readers.map(({ name }) => name);
+      const sites = readers.flatMap(({ name, group }, index) =>
+        writer.inputs.includes(name) || group === finding.group
+          ? [{ broker, streams, index, position: 1 }]
+          : [],
+      );
+      const fault: Fault = { type: 'withhold', durationMs: STARVATION_MS };
+      const starved = await this.run({ chaos: { fault, sites }, isShown: false });
+      runs.baseline.learnFromStarving(broker, writer, starved.traffic);
+    }
+  }
+
   /** Notes which points a run has covered whose end needs no explanation. */
   private cover(attempt: Attempt, trial: Trial): Progress {
     const { points, form } = attempt;
@@ -155,6 +185,10 @@ class PointPlan implements Plan<PointStep> {
       else {
         misses.push(missOf(reason, trial));
         this.queue.miss(point, misses.at(-1)!);
+      }
+      if (reason === 'question') {
+        const writer = this.runs.baseline.scenes[point.broker]!.writers[point.index]!;
+        this.findings.addFailure(trial, abandonedWriteFinding(writer, endingText(trial)), verdict);
       }
     }
     this.continueWith(attempt, trial, (point, { reach }) => {
@@ -177,7 +211,12 @@ class PointPlan implements Plan<PointStep> {
     });
     if (points.length > 1 && suspects.length > 0) {
       const slowMs = 2 * this.runs.trials[0]!.durationMs + SLOW_MARGIN_MS;
-      queue.split(attempt, suspects, trial.timedOut || trial.durationMs > slowMs);
+      // The broker sees which group a bad record has stopped, so that search is short.
+      const stuck = suspects.find(
+        (it) => it.kind === 'badRecord' && signOfBadRecord(this.runs, it, trial) === 'stuck',
+      );
+      if (stuck !== undefined) queue.split(attempt, [stuck], false);
+      else queue.split(attempt, suspects, trial.timedOut || trial.durationMs > slowMs);
       return { type: 'split' };
     }
     const [{ verdict, reason }, observer] = await this.blame(attempt, trial);
@@ -215,10 +254,17 @@ class PointPlan implements Plan<PointStep> {
     const failed = [trial];
     let observer: Reader | undefined;
     const row = await explainFailure(surveyPointFailure(runs, point, form, trial), {
+      copyOutput: async () => {
+        const topics = findCopiedOutputs(runs, trial);
+        const isCleared = await toleratesCopies(form, trial, topics, at(points));
+        return { sign: isCleared ? signBesideCopies(runs, point, form, trial) : 'copies' };
+      },
       runControls: () => runControls(form, trial, at(delayed)),
       runAgain: async () => {
         const again = await this.run({ chaos: { fault: form, sites: points }, isShown: true });
         if (!hasCommandFailed(again) || !hasArrived(again)) return { control: 'unrepeated' };
+        if (form.type === 'insert' && signOfBadRecord(runs, point, again) !== 'stuck')
+          return { control: 'unrepeated' };
         failed.push(again);
         observer = findReachedObserver(runs, point, form, failed);
         return { control: 'repeated', role: observer === undefined ? 'handler' : 'observer' };
@@ -226,7 +272,7 @@ class PointPlan implements Plan<PointStep> {
       splitBatch: async () => {
         const isExcused =
           mayHaveChangedBatches(runs, point, failed) &&
-          (await dependsOnBatches(failed, at([point])));
+          (await dependsOnBatches(form, failed, at([point])));
         return { control: isExcused ? 'batches' : 'confirmed' };
       },
     });

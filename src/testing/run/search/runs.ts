@@ -16,8 +16,9 @@ const LIMIT_FACTOR = 3;
 const SEED_MARGIN_MS = 60_000;
 const POINTS_MARGIN_MS = 20_000;
 export const MARGIN_PER_POINT_MS = 15_000;
+const MARGIN_PER_FURTHER_ROUND_MS = 7000;
 
-export type Site = Pick<Point, 'broker' | 'streams' | 'index' | 'position'>;
+export type Site = Pick<Point, 'broker' | 'streams' | 'index' | 'position' | 'roundCount'>;
 
 /** The requests that a fault hits: those that a seed selects, optionally only some, or those of the given sites. */
 export type Selection =
@@ -80,7 +81,7 @@ export class Runs implements Knowledge {
     const [first] = this.trials;
     const marginMs =
       chaos !== null && 'sites' in chaos
-        ? POINTS_MARGIN_MS + chaos.sites.length * MARGIN_PER_POINT_MS
+        ? POINTS_MARGIN_MS + chaos.sites.reduce((sum, it) => sum + marginOf(it), 0)
         : SEED_MARGIN_MS;
     return first && first.durationMs * LIMIT_FACTOR + marginMs;
   }
@@ -102,10 +103,14 @@ export class Runs implements Knowledge {
   private withoutImposedRisks(trial: Trial): Trial {
     const { audit, inject, faults, problem } = trial;
     const risks = audit.risks.filter(
-      (it) => judge(surveyFinding(this.mode, trial, it)).verdict !== 'pass',
+      (it) => judge(surveyFinding(this, trial, it)).verdict !== 'pass',
     );
     const hasStopped = inject === 'failWrite' && faults.length > 0 && problem !== null;
     const gaps = hasStopped ? [...audit.gaps, `after a failed write, ${problem}`] : audit.gaps;
     return { ...trial, audit: { ...audit, risks, gaps } };
   }
+}
+
+function marginOf({ roundCount = 1 }: Site): number {
+  return MARGIN_PER_POINT_MS + (roundCount - 1) * MARGIN_PER_FURTHER_ROUND_MS;
 }

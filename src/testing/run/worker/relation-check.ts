@@ -9,6 +9,7 @@ import { newTopicReader } from '../../../client/consumer/topic-reader.ts';
 import { fetchOffsets, topicPartitionKey } from '../../../client/partition-offsets.ts';
 import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP } from '../../../protocol/list-offsets-timestamps.ts';
 import { findTopic } from '../../find-topic.ts';
+import { INSERTED_HEADER } from '../../verdict/faults/fault.ts';
 import { findingOf } from '../../verdict/findings/finding-kinds.ts';
 import type { AuditFinding } from '../../verdict/findings/report-types.ts';
 import { boundedSubset, type Range, union } from '../../verdict/offset-ranges.ts';
@@ -127,7 +128,9 @@ export class RelationCheck {
     return [...this.missing.values()].filter((it) => isCommitted(it) === areCommitted);
   }
 
-  private takeInput({ [this.relation.field]: bytes, partition, offset }: FetchedRecord): void {
+  private takeInput(record: FetchedRecord): void {
+    const { [this.relation.field]: bytes, partition, offset, headers } = record;
+    if (headers.some(({ key }) => key === INSERTED_HEADER)) return;
     if (bytes === null) {
       this.nullCount++;
       return;

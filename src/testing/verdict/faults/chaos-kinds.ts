@@ -11,7 +11,10 @@ export const CHAOS_KINDS = [
   'killWorker',
 ] as const;
 
-export type ChaosKind = (typeof CHAOS_KINDS)[number];
+/** `all` selects `CHAOS_KINDS`. A bad record is injected only on request, because an application may trust its producers. */
+export const FAULT_KINDS: readonly ChaosKind[] = [...CHAOS_KINDS, 'badRecord'];
+
+export type ChaosKind = (typeof CHAOS_KINDS)[number] | 'badRecord';
 export type ApplicationKind = Exclude<ChaosKind, 'rollingRestart'>;
 
 export type ApplicationPlan = {

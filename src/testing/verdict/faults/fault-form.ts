@@ -2,7 +2,7 @@
 
 import { unreachable } from '../../../base/assert.ts';
 import type { ApplicationPlan, ChaosKind } from './chaos-kinds.ts';
-import { type Fault, type Timing, VARIANTS } from './fault.ts';
+import { type Fault, type InsertedValue, scopeOf, type Timing, VARIANTS } from './fault.ts';
 import type { ChaosAction, Moment } from './schedule.ts';
 
 export type FaultForm = {
@@ -17,14 +17,35 @@ export type FaultForm = {
   readonly splitMs?: number;
   /** A control run of `secondMember`: no member joins, and the records are only withheld for this long. */
   readonly stallMs?: number;
+  /** A control run of `redeliver`: the output in these topics is stored twice. `stallMs` delays the input's acknowledgement. */
+  readonly copiedTopics?: readonly string[];
+  /** For `redeliver` and its controls: each delivery but the first is hit. */
+  readonly isLater?: boolean;
+  /** For `failWrite`: the write need not follow a read. */
+  readonly isSource?: boolean;
+  /** For `failWrite`: the error is retriable, and lasts until the client gives up. */
+  readonly isRetriable?: boolean;
+  /** For `badRecord`. */
+  readonly value?: InsertedValue;
 };
 
 export function formOf(fault: Fault): FaultForm {
+  return { ...ownFormOf(fault), ...(scopeOf(fault).isLater && { isLater: true }) };
+}
+
+function ownFormOf(fault: Fault): FaultForm {
   switch (fault.type) {
     case 'restart':
       return fault.step ?? {};
     case 'refuse':
-      return variantOf(VARIANTS.refusalCount, fault.count);
+      return {
+        ...variantOf(VARIANTS.refusalCount, fault.count),
+        ...(fault.isSource && { isSource: true }),
+      };
+    case 'outage':
+      return { isRetriable: true };
+    case 'insert':
+      return { value: fault.value };
     case 'delay':
       return variantOf(VARIANTS.ackDelayMs, fault.delayMs);
     case 'kill':
@@ -41,6 +62,8 @@ export function formOf(fault: Fault): FaultForm {
       return { stallMs: fault.durationMs };
     case 'split':
       return { splitMs: fault.delayMs };
+    case 'copy':
+      return { copiedTopics: fault.topics, stallMs: fault.ackDelayMs };
     default:
       return unreachable(fault);
   }
@@ -48,13 +71,17 @@ export function formOf(fault: Fault): FaultForm {
 
 export function faultOf(kind: ChaosKind, form: FaultForm): Fault {
   const { timing, variant, moment, action, keepsCommits, splitMs, stallMs } = form;
+  const { copiedTopics, isLater, isSource, isRetriable, value = 'null' } = form;
   const chosen = <Value>(values: readonly Value[]): Value | undefined =>
     variant === undefined ? undefined : values[variant];
   switch (kind) {
     case 'rollingRestart':
       return { type: 'restart', step: moment && action && { moment, action } };
     case 'failWrite':
-      return { type: 'refuse', count: chosen(VARIANTS.refusalCount) };
+      if (isRetriable) return { type: 'outage' };
+      return { type: 'refuse', count: chosen(VARIANTS.refusalCount), isSource };
+    case 'badRecord':
+      return { type: 'insert', value };
     case 'slowAck':
       return { type: 'delay', delayMs: chosen(VARIANTS.ackDelayMs) };
     case 'killWorker':
@@ -62,14 +89,17 @@ export function faultOf(kind: ChaosKind, form: FaultForm): Fault {
     case 'secondMember':
       return stallMs === undefined
         ? { type: 'join', timing }
-        : { type: 'withhold', durationMs: stallMs };
+        : { type: 'withhold', durationMs: stallMs, isLater };
     case 'redeliver':
       if (timing === 'retry') return { type: 'duplicate' };
-      if (splitMs !== undefined) return { type: 'split', delayMs: splitMs };
+      if (splitMs !== undefined) return { type: 'split', delayMs: splitMs, isLater };
+      if (copiedTopics !== undefined)
+        return { type: 'copy', topics: copiedTopics, ackDelayMs: stallMs ?? 0, isLater };
       return {
         type: keepsCommits ? 'rebalance' : 'rewind',
         timing,
         evicts: chosen(VARIANTS.evicts),
+        isLater,
       };
     default:
       return unreachable(kind);

@@ -28,13 +28,22 @@ export type ChaosFault = Pick<Strike, 'id' | 'moment' | 'clientId'> & {
   readonly reader?: string;
   /** The topic of the write that `failWrite` has refused. */
   readonly topic?: string;
+  /** For `failWrite`: whether the write follows no read, and whether its record has been sent again since. */
+  readonly isSource?: boolean;
+  readonly isResent?: boolean;
+  /** For `badRecord`: where the inserted record is, and whether the group fetches it again and again. */
+  readonly inserted?: { readonly partition: number; readonly offset: number };
+  readonly isLooping?: boolean;
   /** For how long the fault may have kept records from the application. */
   readonly heldMs?: number;
   /** True if a commit may have failed and none has followed, so that its error may have stopped the handler. */
   readonly mayHaveStopped?: boolean;
   /** True if the fault has withheld a record, or the repeat may have joined the first delivery in a buffer. */
   readonly mayChangeBatches?: boolean;
-  /** How far a repeat has come: to the client, into a commit, or to a member that then kept running. */
+  /**
+   * How far a repeat, or the record behind an inserted one, has come: to the client, into a commit, or to a member that
+   * then kept running.
+   */
   readonly reach?: 'fetched' | 'committed' | 'settled';
 };
 

@@ -37,7 +37,23 @@ export const VARIANTS = {
 
 type Variant<Name extends keyof typeof VARIANTS> = (typeof VARIANTS)[Name][number];
 
-type Rejoin = { readonly timing?: Timing | undefined; readonly evicts?: boolean | undefined };
+/** The values of an inserted record. `valid` is the control: a copy of the real record's value. */
+export const INSERTED_VALUES = ['null', 'empty', 'malformed', 'unknownSchema', 'valid'] as const;
+export type InsertedValue = (typeof INSERTED_VALUES)[number];
+
+/** The header that marks an inserted record, which no test has sent and which needs no output. */
+export const INSERTED_HEADER = 'odradek-inserted';
+
+/** How many later deliveries of one group a run repeats. Each costs a heartbeat interval. */
+export const LATER_ROUNDS_MAX = 30;
+
+/** With `isLater`, a fault spares the first records of its stream, and hits each later delivery instead. */
+export type Scope = { readonly isLater?: boolean | undefined };
+
+type Rejoin = Scope & {
+  readonly timing?: Timing | undefined;
+  readonly evicts?: boolean | undefined;
+};
 
 export type Fault =
   /** One step of a rolling restart, such as a lost acknowledgement or an eviction. */
@@ -45,8 +61,16 @@ export type Fault =
       readonly type: 'restart';
       readonly step?: { readonly moment: Moment; readonly action: ChaosAction } | undefined;
     }
-  /** A write fails with an error that no client library retries. */
-  | { readonly type: 'refuse'; readonly count?: Variant<'refusalCount'> | undefined }
+  /** A write fails with an error that no client library retries. With `isSource`, it need not follow a read. */
+  | {
+      readonly type: 'refuse';
+      readonly count?: Variant<'refusalCount'> | undefined;
+      readonly isSource?: boolean | undefined;
+    }
+  /** A write fails with a retriable error until the client gives up. */
+  | { readonly type: 'outage' }
+  /** A further record is written just before a real one. */
+  | { readonly type: 'insert'; readonly value: InsertedValue }
   /** Acknowledgements are slow. */
   | { readonly type: 'delay'; readonly delayMs?: Variant<'ackDelayMs'> | undefined }
   /** The worker is killed and restarted. */
@@ -60,9 +84,15 @@ export type Fault =
   /** A control: the delay and the rebalance of `rewind`, but the commits are left alone. */
   | ({ readonly type: 'rebalance' } & Rejoin)
   /** A control: a group gets no records for a time. */
-  | { readonly type: 'withhold'; readonly durationMs: number }
+  | ({ readonly type: 'withhold'; readonly durationMs: number } & Scope)
   /** A control: the newest record arrives this long after the others. */
-  | { readonly type: 'split'; readonly delayMs: number };
+  | ({ readonly type: 'split'; readonly delayMs: number } & Scope)
+  /** A control: the output in `topics` is stored twice, and the acknowledgement of the input is delayed. */
+  | ({
+      readonly type: 'copy';
+      readonly topics: readonly string[];
+      readonly ackDelayMs: number;
+    } & Scope);
 
 type Declaration<Own extends Fault> = {
   /** The public name under which the fault is requested and reported. It also selects the streams that a seed hits. */
@@ -74,13 +104,18 @@ type Declaration<Own extends Fault> = {
   readonly controls: ((fault: Own, heldMs: number) => Fault[]) | null;
 };
 
-const sameDelay = (_fault: Fault, heldMs: number): Fault[] => [
-  { type: 'withhold', durationMs: heldMs },
+const sameDelay = (fault: Fault, heldMs: number): Fault[] => [
+  { type: 'withhold', durationMs: heldMs, ...scopeOf(fault) },
 ];
 
 const DECLARATIONS: { readonly [Own in Fault as Own['type']]: Declaration<Own> } = {
   restart: { kind: 'rollingRestart', controls: null },
   refuse: { kind: 'failWrite', controls: null },
+  outage: { kind: 'failWrite', controls: null },
+  insert: {
+    kind: 'badRecord',
+    controls: (fault) => (fault.value === 'valid' ? [] : [{ ...fault, value: 'valid' }]),
+  },
   delay: { kind: 'slowAck', controls: null },
   kill: { kind: 'killWorker', controls: sameDelay },
   join: { kind: 'secondMember', controls: sameDelay },
@@ -96,6 +131,7 @@ const DECLARATIONS: { readonly [Own in Fault as Own['type']]: Declaration<Own> }
   rebalance: { kind: 'redeliver', controls: null },
   withhold: { kind: 'secondMember', controls: null },
   split: { kind: 'redeliver', controls: null },
+  copy: { kind: 'redeliver', controls: null },
 };
 
 export function kindOf({ type }: Fault): ChaosKind {
@@ -104,6 +140,11 @@ export function kindOf({ type }: Fault): ChaosKind {
 
 export function controlsOf(fault: Fault, heldMs: number): Fault[] {
   return (DECLARATIONS[fault.type] as Declaration<Fault>).controls?.(fault, heldMs) ?? [];
+}
+
+/** Returns the fields that aim a control at the same records as the fault. */
+export function scopeOf(fault: Fault): Scope {
+  return 'isLater' in fault && fault.isLater ? { isLater: true } : {};
 }
 
 /** Returns undefined if the seed chooses the timing, or if the fault has none. */

@@ -23,7 +23,14 @@ export const AUDIT_KINDS: readonly AuditKind[] = [
   'notIdempotent',
   'resultMissing',
   'outputRepeated',
+  'consumerStuck',
+  'writeNotRetried',
 ];
+
+/** A question fails a job only if `--fail-on` names its kind. */
+export function isQuestion(kind: AuditKind): boolean {
+  return kind === 'writeNotRetried';
+}
 
 const PATTERN = /^(\w+)(?::(?=.)([\w.-]*)(\*?))?$/;
 

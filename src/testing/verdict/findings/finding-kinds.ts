@@ -129,6 +129,17 @@ const KINDS: { readonly [kind in AuditKind]: Kind } = {
     sentence: ({ client, records, detail }) =>
       `${client} wrote ${records} to ${detail} a second time after a fault`,
   },
+  consumerStuck: {
+    severity: 'risk',
+    sentence: ({ client, group, place, offsets, detail }) =>
+      `${client} in group ${group} received a bad record at ${offsets} of ${place}, committed no record behind it, and ${detail}`,
+  },
+  writeNotRetried: {
+    severity: 'risk',
+    sentence: ({ client, place, detail }) =>
+      `${client} never repeated a write to ${place} that the broker had refused, and ${detail}. ` +
+      'Does your code keep such a record, or report the error to its caller?',
+  },
 };
 
 export function findingOf(

@@ -38,6 +38,12 @@ const FIXES: Readonly<Record<AuditKind, (terms: Terms) => string>> = {
     'Commit a record only after its result is durable, and finish pending work before a partition is revoked.',
   outputRepeated: () =>
     'Commit the offsets in the transaction that writes the output, or skip input whose output exists.',
+  consumerStuck: () =>
+    'Skip a record that can never be handled, or write it to a dead-letter topic, and commit it. ' +
+    "If this group is a test's own consumer, add --accept consumerStuck:TOPIC.",
+  writeNotRetried: (it) =>
+    `${it.sendResult} before you delete a record or report success. ` +
+    'If your code does, add --accept writeNotRetried:TOPIC. To fail the check instead, add --fail-on writeNotRetried.',
 };
 
 export function fixOf(kind: AuditKind, library: ClientLibrary | null): string {

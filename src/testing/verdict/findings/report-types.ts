@@ -24,7 +24,10 @@ export type AuditKind =
   /** Risks that only `odradek run --check` finds, by comparing runs. */
   | 'notIdempotent'
   | 'resultMissing'
-  | 'outputRepeated';
+  | 'outputRepeated'
+  | 'consumerStuck'
+  /** A question of `odradek run --check`, which only the user can answer. */
+  | 'writeNotRetried';
 
 /** What one client did to one partition. Repetitions add to the same finding. */
 export type AuditFinding = {

@@ -1,6 +1,6 @@
 /** What the verdict table may ask about a finding, a run or a point. */
 
-import { CHAOS_KINDS, type ChaosKind } from '../faults/chaos-kinds.ts';
+import { type ChaosKind, FAULT_KINDS } from '../faults/chaos-kinds.ts';
 import { AUDIT_KINDS } from '../findings/acceptance.ts';
 import type { AuditKind } from '../findings/report-types.ts';
 
@@ -32,9 +32,22 @@ type AllFacts = {
   /**
    * The first explanation of a failure that the run itself offers, in this order. `finding`: the audit suggests a lost or
    * doubled record. `copies`: the test may reject duplicates. `uncommitted`: no group has committed the records that the
-   * test misses. `fixedCount`: the test has stopped after a number of records.
+   * test misses. `fixedCount`: the test has stopped after a number of records. `outputCopies`: only identical copies
+   * in an output topic suggest `copies`, which a control can decide.
+   *
+   * A bad record has signs of its own. `movedOn`: the group has committed a record behind it. `stuck`: it has not, and it
+   * loops, or the command has waited. `failedAtOnce`: neither, as when a test rejects the record itself.
    */
-  readonly sign: 'finding' | 'copies' | 'uncommitted' | 'fixedCount' | 'none';
+  readonly sign:
+    | 'finding'
+    | 'copies'
+    | 'uncommitted'
+    | 'fixedCount'
+    | 'outputCopies'
+    | 'movedOn'
+    | 'stuck'
+    | 'failedAtOnce'
+    | 'none';
   /**
    * What further runs have shown. The fault's controls have `failed` or `passed`. The failure was then `unrepeated` or
    * `repeated`. A control that only splits a batch has then failed (`batches`), or was no excuse (`confirmed`).
@@ -47,12 +60,15 @@ type AllFacts = {
     | 'repeated'
     | 'batches'
     | 'confirmed';
-  /** The role of the client that the fault has hit. A role that is merely possible counts only for an observer. */
-  readonly role: 'handler' | 'observer' | 'feeder' | 'unknown';
+  /**
+   * The role of the client that the fault has hit. A role that is merely possible counts only for an observer. A `source`
+   * writes without reading first.
+   */
+  readonly role: 'handler' | 'observer' | 'feeder' | 'source' | 'unknown';
   /** Whether the test runner may have retried a failed test. */
   readonly retried: YesOrNo;
-  /** Whether the audit can tell what has become of a refused write. */
-  readonly fate: 'known' | 'unknown';
+  /** Whether the audit can tell what has become of a refused write. `reported`: the test that sent it has failed at once. */
+  readonly fate: 'known' | 'unknown' | 'reported';
 };
 
 export type FactName = keyof AllFacts;
@@ -67,7 +83,7 @@ const YES_NO = ['yes', 'no'] as const;
 export const FACTS: { readonly [Name in FactName]: readonly FactValue<Name>[] } = {
   subject: [...AUDIT_KINDS, 'run', 'failure', 'point'],
   mode: ['seeds', 'atLeastOnce', 'exactlyOnce'],
-  fault: ['none', ...CHAOS_KINDS],
+  fault: ['none', ...FAULT_KINDS],
   reach: ['none', 'begun', 'fetched', 'arrived'],
   result: ['passed', 'failed', 'stalled'],
   killed: YES_NO,
@@ -75,9 +91,19 @@ export const FACTS: { readonly [Name in FactName]: readonly FactValue<Name>[] } 
   keepsRevoked: YES_NO,
   compared: YES_NO,
   doubled: YES_NO,
-  sign: ['finding', 'copies', 'uncommitted', 'fixedCount', 'none'],
+  sign: [
+    'finding',
+    'copies',
+    'uncommitted',
+    'fixedCount',
+    'outputCopies',
+    'movedOn',
+    'stuck',
+    'failedAtOnce',
+    'none',
+  ],
   control: ['untried', 'failed', 'passed', 'unrepeated', 'repeated', 'batches', 'confirmed'],
-  role: ['handler', 'observer', 'feeder', 'unknown'],
+  role: ['handler', 'observer', 'feeder', 'source', 'unknown'],
   retried: YES_NO,
-  fate: ['known', 'unknown'],
+  fate: ['known', 'unknown', 'reported'],
 };

@@ -16,7 +16,7 @@ export function mayHaveRetriedTest(
   { traffic, audit }: Trial,
 ): boolean {
   // Dead letters and a restarted worker add consumers too.
-  if (kind === 'failWrite' || kind === 'killWorker') return false;
+  if (kind === 'failWrite' || kind === 'badRecord' || kind === 'killWorker') return false;
   const before = baseline.scenes[broker]!;
   const after = traffic[broker]!;
   const stream = streams[index]!;

@@ -2,16 +2,27 @@
 
 import { hasTrait } from '../clients.ts';
 import { type Fault, timingOf } from '../faults/fault.ts';
+import type { ChaosFault } from '../faults/fault-text.ts';
 import type { AuditFinding } from '../findings/report-types.ts';
 import type { Baseline } from '../model/baseline.ts';
 import { isObserver, roleOfReader } from '../model/roles.ts';
-import type { Application, Reader } from '../model/traffic.ts';
+import { type Application, type Reader, topicOf, type Writer } from '../model/traffic.ts';
 import { hasSeveralRecords, type Point } from '../search/points.ts';
 import type { Facts, FactValue } from './facts.ts';
 import { mayHaveRetriedTest } from './retried-test.ts';
 import { faultAt, hasArrived, hasCommandFailed, readersOf, type Trial } from './trial.ts';
 
 export type Mode = FactValue<'mode'>;
+
+/** A command that takes this much longer than without faults has waited for a result. Jest and Vitest give up after 5 s. */
+const WAITED_MS = 3000;
+
+/** A writer of the run without faults, and the fault that has refused its write. */
+export type RefusedWriter = {
+  readonly broker: number;
+  readonly writer: Writer;
+  readonly hit: ChaosFault;
+};
 
 /** What a search knows when it judges a run. */
 export type Knowledge = {
@@ -23,24 +34,41 @@ export type Knowledge = {
 };
 
 export function surveyFinding(
-  mode: Mode,
+  { mode, baseline }: Knowledge,
   trial: Trial,
-  { kind, clientId, group }: AuditFinding,
+  finding: AuditFinding,
 ): Facts {
+  const { kind, clientId, group } = finding;
   const { inject, faults, timedOut, exitStatus } = trial;
-  const hasWaited = !faults.some((it) => it.isLastWrite && it.clientId === clientId);
+  const hasAwaitedAck = !faults.some((it) => it.isLastWrite && it.clientId === clientId);
   return {
     subject: kind,
     mode,
     fault: inject ?? 'none',
     killed: yesIf(inject === 'killWorker' && faults.length > 0),
-    cutOff: yesIf(timedOut || (exitStatus !== 0 && hasWaited)),
+    cutOff: yesIf(timedOut || (exitStatus !== 0 && hasAwaitedAck)),
     keepsRevoked: yesIf(
       readersOf(trial).some(
         (it) => it.group === group && hasTrait(it.library, 'keepsRevokedRecords'),
       ),
     ),
+    role: roleOfRefused(baseline, findRefusedWriter(baseline, trial, finding)),
   };
+}
+
+/** Returns the writer of a finding, if a point has refused its write. */
+export function findRefusedWriter(
+  { scenes }: Baseline,
+  trial: Trial,
+  { topic }: AuditFinding,
+): RefusedWriter | undefined {
+  if (trial.inject !== 'failWrite') return undefined;
+  return scenes.flatMap(({ writers }, broker) =>
+    writers.flatMap((writer, index) => {
+      const hit = faultAt({ broker, index }, trial);
+      return hit !== undefined && hit.topic === topic ? [{ broker, writer, hit }] : [];
+    }),
+  )[0];
 }
 
 export function surveyRun({ mode, application }: Knowledge, trial: Trial): Facts {
@@ -82,24 +110,28 @@ export function surveyPointFailure(
 
 /** A run that has failed the check anyway has hidden nothing, so `isRed` rules out a retried test. */
 export function surveyPoint(
-  { baseline }: Knowledge,
+  known: Knowledge,
   point: Point,
   fault: Fault,
   trial: Trial,
   isRed: boolean,
 ): Facts {
+  const { baseline } = known;
   const hit = faultAt(point, trial);
   if (hit === undefined || hit.isIncomplete)
-    return { subject: 'point', reach: hit === undefined ? 'none' : 'begun' };
+    return { subject: 'point', reach: hit === undefined ? 'none' : 'begun', fault: point.kind };
   const facts: Facts = {
     subject: 'point',
     reach: hit.reach === 'fetched' ? 'fetched' : 'arrived',
     retried: yesIf(!isRed && mayHaveRetriedTest(baseline, point, fault, hit, trial)),
     fault: point.kind,
   };
-  if (fault.type !== 'refuse') return facts;
+  if (point.kind !== 'failWrite') return facts;
   const { broker, index } = point;
-  const { name, certainty } = baseline.roleOf(broker, baseline.scenes[broker]!.writers[index]!);
+  const writer = baseline.scenes[broker]!.writers[index]!;
+  if (hit.isSource)
+    return { role: 'source', fate: fateOfSource(known, { broker, writer, hit }, trial), ...facts };
+  const { name, certainty } = baseline.roleOf(broker, writer);
   return {
     role: certainty === 'possible' ? 'unknown' : name,
     fate: trial.traffic.some((it) => it.unknownFates.includes(hit.topic!)) ? 'unknown' : 'known',
@@ -107,14 +139,14 @@ export function surveyPoint(
   };
 }
 
-/** Returns the test's own consumer that a repeat has reached in the `failed` runs, if any. */
+/** Returns the test's own consumer that a repeat or a bad record has reached in the `failed` runs, if any. */
 export function findReachedObserver(
   { baseline }: Knowledge,
   point: Point,
   fault: Fault,
   failed: readonly Trial[],
 ): Reader | undefined {
-  if (point.kind !== 'redeliver') return undefined;
+  if (point.kind !== 'redeliver' && point.kind !== 'badRecord') return undefined;
   const scene = baseline.scenes[point.broker]!;
   const reader = scene.readers[point.index]!;
   const grown = failed.flatMap((it) => baseline.grownOutputs(it.traffic)).map((it) => it.before);
@@ -146,11 +178,34 @@ export function findSuspect({ application }: Knowledge, trial: Trial): Reader | 
       ? !isObserver({ ...traffic[0]!, ...application }, reader)
       : faults.some((it) => it.reader === reader.name),
   );
-  return inject === 'redeliver' || hit.every((it) => it.isCaughtUp) ? hit[0] : undefined;
+  return inject === 'redeliver' || inject === 'badRecord' || hit.every((it) => it.isCaughtUp)
+    ? hit[0]
+    : undefined;
+}
+
+/** Returns the output topics that have grown in a run, if all of them have further identical copies. */
+export function findCopiedOutputs({ baseline }: Knowledge, { traffic, problem }: Trial): string[] {
+  const grown = baseline.grownOutputs(traffic);
+  const hasOnlyCopies = grown.every(({ before, after }) => after.copyCount > before.copyCount);
+  return hasOnlyCopies && problem === null ? grown.map(({ after }) => topicOf(after.name)) : [];
 }
 
 function signOf(known: Knowledge, point: Point, fault: Fault, trial: Trial): FactValue<'sign'> {
-  if (mayRejectDuplicates(known, trial)) return 'copies';
+  if (fault.type === 'insert') return signOfBadRecord(known, point, trial);
+  // An identical copy in an output topic is no fault of a handler.
+  if (findCopiedOutputs(known, trial).length > 0)
+    return trial.inject === 'redeliver' ? 'outputCopies' : 'copies';
+  return signBesideCopies(known, point, fault, trial);
+}
+
+/** Returns the explanation of a failure that remains if copies in the output are none. */
+export function signBesideCopies(
+  known: Knowledge,
+  point: Point,
+  fault: Fault,
+  trial: Trial,
+): FactValue<'sign'> {
+  if (mayRejectRepeats(known, trial)) return 'copies';
   const reader = findSuspect(known, trial);
   if (reader === undefined) return 'uncommitted';
   if (trial.inject !== 'redeliver' || trial.problem !== null) return 'none';
@@ -159,12 +214,38 @@ function signOf(known: Knowledge, point: Point, fault: Fault, trial: Trial): Fac
   return isShort ? 'fixedCount' : 'none';
 }
 
-/** An identical copy in an output topic is no fault of a handler. Nor is a test that forbids repeats a sign of a loss. */
-function mayRejectDuplicates({ baseline, trials }: Knowledge, trial: Trial): boolean {
-  const grown = baseline.grownOutputs(trial.traffic);
-  const hasOnlyCopies =
-    grown.length > 0 && grown.every(({ before, after }) => after.copyCount > before.copyCount);
-  if (hasOnlyCopies && trial.problem === null) return true;
+export function signOfBadRecord(known: Knowledge, point: Point, trial: Trial): FactValue<'sign'> {
+  const hit = faultAt(point, trial);
+  if (hit?.reach === 'committed') return 'movedOn';
+  return hit?.isLooping || hasWaited(known, trial) ? 'stuck' : 'failedAtOnce';
+}
+
+/** A finding without a refused write has come about by itself, and the audit has judged its writer. */
+function roleOfRefused(baseline: Baseline, refused: RefusedWriter | undefined): FactValue<'role'> {
+  if (refused === undefined) return 'handler';
+  const { broker, writer, hit } = refused;
+  if (hit.isSource) return 'source';
+  return baseline.isInDoubt(broker, writer) ? 'unknown' : baseline.roleOf(broker, writer).name;
+}
+
+/** A retry may rebuild its record, so the usual number of records counts too. */
+function fateOfSource(
+  known: Knowledge,
+  { broker, writer, hit }: RefusedWriter,
+  trial: Trial,
+): FactValue<'fate'> {
+  const { baseline } = known;
+  if (hit.isResent || baseline.isComplete(broker, writer, trial.traffic)) return 'known';
+  const mayBeTest = baseline.roleOf(broker, writer).name === 'feeder';
+  return mayBeTest && hasCommandFailed(trial) && !hasWaited(known, trial) ? 'reported' : 'unknown';
+}
+
+function hasWaited({ trials }: Knowledge, { durationMs, problem }: Trial): boolean {
+  return problem !== null || durationMs > trials[0]!.durationMs + WAITED_MS;
+}
+
+/** A test that forbids repeats is no sign of a loss. */
+function mayRejectRepeats({ trials }: Knowledge, trial: Trial): boolean {
   const forbidsRepeats = trials.some(
     (it) => it.inject === 'redeliver' && hasArrived(it) && hasCommandFailed(it),
   );

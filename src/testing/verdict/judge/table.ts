@@ -25,8 +25,10 @@ export type Reason =
   | 'proved' | 'harmless' | 'imposed' | 'notPromised'
   | 'allowed' | 'explain'
   | 'incomplete' | 'copies' | 'uncommitted' | 'fixedCount' | 'impatient' | 'unrepeated' | 'observer' | 'batches'
-  | 'runControls' | 'runAgain' | 'splitBatch'
-  | 'notReached' | 'retried' | 'unhandled' | 'inputCommitted' | 'unknownFate';
+  | 'stuck' | 'movedOn' | 'failedAtOnce' | 'noCommits'
+  | 'runControls' | 'runAgain' | 'splitBatch' | 'copyOutput' | 'starveInput'
+  | 'notReached' | 'retried' | 'unhandled' | 'inputCommitted' | 'unknownFate'
+  | 'outlasted' | 'notPassed' | 'ownInput' | 'question' | 'reported';
 
 export type Row = {
   /** The values that match, for each fact that matters. */
@@ -46,9 +48,9 @@ const BUGS = [
   'restartSkipped',
   'commitSkipped',
   'commitAhead',
-  'sendErrorIgnored',
   'notIdempotent',
   'resultMissing',
+  'consumerStuck',
 ] as const;
 const REPEATS = ['outputRepeated', 'abortedRead'] as const;
 const COMMITS = ['commitBehind', 'commitBackwards', 'commitNotOwned'] as const;
@@ -65,7 +67,10 @@ const NO_FINDING = except('sign', 'finding');
 const CLEARED = except('control', 'untried', 'failed');
 const AGAIN = ['repeated', 'batches', 'confirmed'] as const;
 const NO_OBSERVER = except('role', 'observer');
-const NO_HANDLER = except('role', 'handler');
+const EXPLAINED = [...REJOINS, 'badRecord'] as const;
+const NO_INSERT = except('fault', 'badRecord');
+const NOT_JUDGED = ['observer', 'unknown'] as const;
+const NOT_KNOWN = except('fate', 'known');
 const NO_REFUSAL = except('fault', 'failWrite');
 
 // biome-ignore format: the columns are aligned.
@@ -83,7 +88,10 @@ export const VERDICT_TABLE: readonly Row[] = [
     [COMMITS,                'seeds',       '*',       '*',      '*',      '*',            'note', 'notPromised'],
     ['keySplit',             '*',           '*',       '*',      '*',      '*',            'note', 'notPromised'],
     [BUGS,                   CHECK,         '*',       '*',      '*',      '*',            'fail', 'proved'],
-    ['notResent',            CHECK,         '*',       'no',     '*',      '*',            'fail', 'proved'],
+    ['writeNotRetried',      '*',           '*',       '*',      '*',      '*',            'note', 'question'],
+    // A client may give up in an outage. `sendErrorIgnored` judges what the application then does.
+    ['notResent',            CHECK,         'failWrite', 'no',   '*',      '*',            'pass', 'imposed'],
+    ['notResent',            CHECK,         NO_REFUSAL, 'no',    '*',      '*',            'fail', 'proved'],
     ['notFlushed',           CHECK,         '*',       '*',      'no',     '*',            'fail', 'proved'],
     [REPEATS,                'atLeastOnce', '*',       '*',      '*',      '*',            'note', 'notPromised'],
     [REPEATS,                'exactlyOnce', '*',       '*',      '*',      '*',            'fail', 'proved'],
@@ -103,13 +111,22 @@ export const VERDICT_TABLE: readonly Row[] = [
     ['commitNotOwned',       CHECK,         '*',       '*',      '*',      'yes',          'note', 'imposed'],
   ]),
 
+  ...rows({ subject: 'sendErrorIgnored' },
+    ['mode',  'role'], [
+    ['seeds', '*',                              'note', 'notPromised'],
+    [CHECK,   'handler',                        'fail', 'proved'],
+    // The input of one test can follow a read of the previous test so closely that it looks like an output.
+    [CHECK,   'unknown',                        'open', 'starveInput'],
+    [CHECK,   ['feeder', 'source', 'observer'], 'pass', 'ownInput'],
+  ]),
+
   ...rows({ subject: 'run' },
     ['mode',  'fault',          'reach', 'result',  'compared', 'doubled'], [
     ['*',     '*',              '*',     'passed',  '*',        '*',       'pass', 'harmless'],
     ['*',     'none',           '*',     BROKEN,    '*',        '*',       'fail', 'proved'],
     ['seeds', FAULTY,           'none',  BROKEN,    '*',        '*',       'fail', 'proved'],
-    ['seeds', REJOINS,          STRUCK,  BROKEN,    '*',        '*',       'open', 'explain'],
-    [CHECK,   REJOINS,          '*',     BROKEN,    '*',        '*',       'open', 'explain'],
+    ['seeds', EXPLAINED,        STRUCK,  BROKEN,    '*',        '*',       'open', 'explain'],
+    [CHECK,   EXPLAINED,        '*',     BROKEN,    '*',        '*',       'open', 'explain'],
     // A correct program may stop after a failed write.
     ['seeds', 'failWrite',      STRUCK,  BROKEN,    '*',        '*',       'pass', 'allowed'],
     [CHECK,   'failWrite',      '*',     BROKEN,    '*',        '*',       'pass', 'allowed'],
@@ -135,6 +152,7 @@ export const VERDICT_TABLE: readonly Row[] = [
     ['*',     '*',     'finding',     '*',          '*',         'fail',         'proved'],
     ['*',     MISSED,  NO_FINDING,    '*',          '*',         'inconclusive', 'incomplete'],
     ['*',     REACHED, 'copies',      '*',          '*',         'unprovable',   'copies'],
+    ['*',     REACHED, 'outputCopies', '*',         '*',         'open',         'copyOutput'],
     ['*',     REACHED, 'uncommitted', '*',          '*',         'inconclusive', 'uncommitted'],
     ['*',     REACHED, 'fixedCount',  '*',          '*',         'inconclusive', 'fixedCount'],
     ['*',     REACHED, 'none',        'untried',    '*',         'open',         'runControls'],
@@ -148,18 +166,35 @@ export const VERDICT_TABLE: readonly Row[] = [
     // A test that depends on the size of a batch may still have a faulty handler.
     [CHECK,   REACHED, 'none',        'batches',    NO_OBSERVER, 'note',         'batches'],
     [CHECK,   REACHED, 'none',        'confirmed',  NO_OBSERVER, 'fail',         'proved'],
+    // A test may reject a bad record, or count it. Only a consumer that gets no further is to blame.
+    ['*',     REACHED, 'movedOn',     '*',          '*',         'unprovable',   'movedOn'],
+    ['*',     REACHED, 'failedAtOnce', '*',         '*',         'unprovable',   'failedAtOnce'],
+    ['*',     REACHED, 'stuck',       'untried',    '*',         'open',         'runControls'],
+    ['*',     REACHED, 'stuck',       'failed',     '*',         'unprovable',   'noCommits'],
+    ['*',     REACHED, 'stuck',       'passed',     '*',         'open',         'runAgain'],
+    ['*',     REACHED, 'stuck',       'unrepeated', '*',         'inconclusive', 'unrepeated'],
+    ['*',     REACHED, 'stuck',       AGAIN,        'observer',  'note',         'observer'],
+    ['*',     REACHED, 'stuck',       AGAIN,        NO_OBSERVER, 'fail',         'stuck'],
   ]),
 
   ...rows({ subject: 'point' },
     ['reach',   'retried', 'fault',     'role',     'fate'], [
-    [MISSED,    '*',       '*',         '*',        '*',       'inconclusive', 'notReached'],
+    ['none',    '*',       '*',         '*',        '*',       'inconclusive', 'notReached'],
+    ['begun',   '*',       NO_REFUSAL,  '*',        '*',       'inconclusive', 'notReached'],
+    ['begun',   '*',       'failWrite', '*',        '*',       'unprovable',   'outlasted'],
     [REACHED,   'yes',     '*',         '*',        '*',       'unprovable',   'retried'],
-    ['fetched', 'no',      '*',         '*',        '*',       'inconclusive', 'unhandled'],
+    ['fetched', 'no',      NO_INSERT,   '*',        '*',       'inconclusive', 'unhandled'],
+    ['fetched', 'no',      'badRecord', '*',        '*',       'unprovable',   'notPassed'],
     ['arrived', 'no',      NO_REFUSAL,  '*',        '*',       'pass',         'harmless'],
     // The audit does not judge a failed write that may be a test's own.
-    ['arrived', 'no',      'failWrite', NO_HANDLER, '*',       'inconclusive', 'inputCommitted'],
-    ['arrived', 'no',      'failWrite', 'handler',  'unknown', 'inconclusive', 'unknownFate'],
+    ['arrived', 'no',      'failWrite', NOT_JUDGED, '*',       'inconclusive', 'inputCommitted'],
+    ['arrived', 'no',      'failWrite', 'feeder',   '*',       'unprovable',   'ownInput'],
+    ['arrived', 'no',      'failWrite', 'handler',  NOT_KNOWN, 'inconclusive', 'unknownFate'],
     ['arrived', 'no',      'failWrite', 'handler',  'known',   'pass',         'harmless'],
+    // Without an input, the broker cannot tell an ignored error from one that the caller has been told about.
+    ['arrived', 'no',      'failWrite', 'source',   'known',   'pass',         'harmless'],
+    ['arrived', 'no',      'failWrite', 'source',   'unknown', 'note',         'question'],
+    ['arrived', 'no',      'failWrite', 'source',   'reported', 'unprovable',  'reported'],
   ]),
 ];
 

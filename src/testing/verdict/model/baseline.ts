@@ -1,6 +1,13 @@
 /** The run without faults, and what later runs show in comparison with it. */
 import { NameMatcher } from './name-matcher.ts';
-import { followsRead, type Role, roleOfWriter } from './roles.ts';
+import {
+  followsRead,
+  isAmong,
+  type Lesson,
+  mayFeedGroup,
+  type Role,
+  roleOfWriter,
+} from './roles.ts';
 import type { Application, Scene, Traffic, UsualWriter, Writer } from './traffic.ts';
 
 type Growth = { readonly broker: number; readonly before: Writer; readonly after: Writer };
@@ -10,15 +17,34 @@ export class Baseline {
   readonly scenes: readonly Scene[];
   /** Whether a repeated delivery has revealed an output. */
   hasLearned: boolean = false;
-  /** The writers that have stored more when their input was repeated. */
-  private readonly grown: Set<Writer> = new Set();
+  private readonly lessons: Map<Writer, Lesson> = new Map();
 
   constructor(traffic: readonly Traffic[], application: Application) {
     this.scenes = traffic.map((it) => ({ ...it, ...application }));
   }
 
   roleOf(broker: number, writer: Writer): Role {
-    return roleOfWriter(this.scenes[broker]!, writer, this.grown.has(writer));
+    return roleOfWriter(this.scenes[broker]!, writer, this.lessons.get(writer));
+  }
+
+  /**
+   * Returns whether a supposed output may be the input of a later test, and no run has decided that yet. A few tests with
+   * the same keys even look like a single flow.
+   */
+  isInDoubt(broker: number, writer: Writer): boolean {
+    const scene = this.scenes[broker]!;
+    return (
+      !scene.hasWorker &&
+      !this.lessons.has(writer) &&
+      this.roleOf(broker, writer).reason !== 'declared' &&
+      mayFeedGroup(scene, writer)
+    );
+  }
+
+  /** `traffic` is that of a run in which the writer's supposed inputs got no records. */
+  learnFromStarving(broker: number, writer: Writer, traffic: readonly Traffic[]): void {
+    const isUncaused = this.isComplete(broker, writer, traffic);
+    this.lessons.set(writer, isUncaused ? 'needsNoInput' : 'needsInput');
   }
 
   usual(): UsualWriter[][] {
@@ -26,7 +52,7 @@ export class Baseline {
       writers.map((it) => ({
         name: it.name,
         recordCount: it.recordCount,
-        isOutput: this.roleOf(broker, it).certainty === 'certain',
+        isOutput: isCertainHandler(this.roleOf(broker, it)),
         isOneToOne:
           it.recordCount ===
           readers.reduce(
@@ -42,7 +68,7 @@ export class Baseline {
   learnFromRepeat(traffic: readonly Traffic[]): void {
     for (const { broker, before } of this.grownOutputs(traffic)) {
       this.hasLearned ||= this.roleOf(broker, before).certainty !== 'certain';
-      this.grown.add(before);
+      this.lessons.set(before, 'growsWithRepeat');
     }
   }
 
@@ -61,4 +87,13 @@ export class Baseline {
       });
     });
   }
+
+  /** Returns whether a run has stored at least as many records for a writer as the run without faults. */
+  isComplete(broker: number, writer: Writer, traffic: readonly Traffic[]): boolean {
+    return isAmong(traffic[broker]?.writers ?? [], writer, this.scenes[broker]!);
+  }
+}
+
+function isCertainHandler({ name, certainty }: Role): boolean {
+  return name === 'handler' && certainty === 'certain';
 }

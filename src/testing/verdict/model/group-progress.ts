@@ -147,6 +147,10 @@ export class GroupProgress {
     this.committed = offset;
   }
 
+  hasReceived(offset: number): boolean {
+    return this.start !== NONE && this.start <= offset && offset < this.reached;
+  }
+
   /** Returns whether the group has committed every record that it has received before `end`. */
   hasCommitted(end: number): boolean {
     if (this.committed >= end) return true;

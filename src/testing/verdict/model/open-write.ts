@@ -49,6 +49,8 @@ export type OpenWrite = Pick<SentBatch, 'client' | 'name' | 'transaction'> & {
   /** Whether a later write to the topic was stored, and whether one may have been a rebuilt copy. */
   isFollowed: boolean;
   mayBeRebuilt: boolean;
+  /** Whether the input has arrived again, which gives the application another attempt. */
+  isRedelivered: boolean;
 };
 
 export function isCommitted({ inputs }: OpenWrite): boolean {

@@ -6,7 +6,7 @@
  * groups had received from upstream topics, and the write counts as given up only when all of them are committed.
  */
 import { RecentItems } from '../../../base/collections/recent-items.ts';
-import { isRetriable } from '../../../protocol/error-codes.ts';
+import { ErrorCode, isRetriable } from '../../../protocol/error-codes.ts';
 import { baseTimestamp, recordCount } from '../../../protocol/records/record-batch.ts';
 import { type FieldDigests, fieldDigests } from '../../../protocol/records/record-digests.ts';
 import type { FindingLog } from '../findings/finding-log.ts';
@@ -47,7 +47,10 @@ export class Outputs {
     this.commits = commits;
   }
 
-  /** Handles a delivery from offset `start`. Input that arrives again gives the application another attempt. */
+  /**
+   * Handles a delivery from offset `start`. Input that arrives again gives the application another attempt.
+   * Only a comparison with the run without faults can show that it has skipped that attempt.
+   */
   onDelivered(progress: GroupProgress, start: number): void {
     const { topic } = progress.history.name;
     if (this.firstReadSteps.find(topic) === undefined) this.firstReadSteps.put(topic, ++this.step);
@@ -57,7 +60,12 @@ export class Outputs {
       const input = write.inputs.find((it) => it.progress === progress && start < it.end);
       if (input === undefined) return true;
       // A consumer that has gone on may only be fetching what it had not processed yet.
-      return write.isFollowed && start > input.committed && progress.owner === input.owner;
+      if (write.isFollowed && start > input.committed && progress.owner === input.owner)
+        return true;
+      write.isRedelivered = true;
+      // A restarted process with new client ids has its output counted apart.
+      const isSameClient = progress.owner.member.clientId === input.owner.member.clientId;
+      return write.errorCode !== null && write.output.usual !== undefined && isSameClient;
     });
   }
 
@@ -65,7 +73,9 @@ export class Outputs {
     const { client, name, append, acks } = batch;
     const { errorCode, isAbandoned = false } = result;
     const output = this.outputOf(client.clientId, name.topic);
-    const isRefused = append === null && !!errorCode && !isRetriable(errorCode);
+    // An outage can outlast a client's retries. Each retry replaces the open write, and one that is stored withdraws it.
+    const isOutage = errorCode === ErrorCode.NOT_ENOUGH_REPLICAS && output.usual !== undefined;
+    const isRefused = append === null && !!errorCode && (isOutage || !isRetriable(errorCode));
     if (acks !== 0 && (isAbandoned || isRefused)) this.add(batch, result, wallMs);
     else if (append !== null) this.onStored(batch, output, wallMs);
   }
@@ -80,7 +90,7 @@ export class Outputs {
     return this.inputsOf(clientId, topic, false).length > 0;
   }
 
-  /** Returns the refused and unawaited writes that no retry and no redelivery has made up for. */
+  /** Returns the refused and unawaited writes that no retry has made up for. */
   openWrites(): readonly OpenWrite[] {
     return this.open;
   }
@@ -123,6 +133,7 @@ export class Outputs {
       isFromFeeder,
       others: new Set(),
       isFollowed: false,
+      isRedelivered: false,
       mayBeRebuilt: all.some(({ key }) => key === null),
     });
     if (this.open.length <= OPEN_WRITES_MAX) return;

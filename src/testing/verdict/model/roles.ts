@@ -16,6 +16,9 @@ type RoleReason =
   | 'declared'
   /** The writer has stored more when its input was repeated. */
   | 'growsWithRepeat'
+  /** The writer has stored all its records, or has not, in a run that withheld its supposed input. */
+  | 'needsNoInput'
+  | 'needsInput'
   /** The run has one flow of records, and the writer is downstream in it. */
   | 'endsSingleFlow'
   /** The first write came while a group had uncommitted records. */
@@ -44,6 +47,8 @@ export type Role = {
 const ROLES: Readonly<Record<RoleReason, readonly [Role['name'], Role['certainty']]>> = {
   declared: ['handler', 'certain'],
   growsWithRepeat: ['handler', 'certain'],
+  needsNoInput: ['feeder', 'certain'],
+  needsInput: ['handler', 'likely'],
   endsSingleFlow: ['handler', 'certain'],
   followsBusyRead: ['handler', 'likely'],
   followsRead: ['handler', 'possible'],
@@ -55,6 +60,9 @@ const ROLES: Readonly<Record<RoleReason, readonly [Role['name'], Role['certainty
   monitorsGroup: ['observer', 'possible'],
   noSign: ['unknown', 'possible'],
 };
+
+/** What a run with a fault has shown about a writer. */
+export type Lesson = Extract<RoleReason, 'growsWithRepeat' | 'needsNoInput' | 'needsInput'>;
 
 /** What a run with a repeat has shown: the writers that stored more, and whether a second copy in the topic caused it. */
 type Repeat = { readonly grown: readonly Writer[]; readonly isCopy: boolean };
@@ -73,10 +81,9 @@ export function roleOfReader(scene: Scene, reader: Reader, repeat?: Repeat): Rol
     : first;
 }
 
-/** `hasGrown` says whether the writer has stored more in a run with a repeat. */
-export function roleOfWriter(scene: Scene, writer: Writer, hasGrown: boolean): Role {
+export function roleOfWriter(scene: Scene, writer: Writer, lesson: Lesson | undefined): Role {
   if (scene.outputs.includes(topicOf(writer.name))) return roleFor('declared');
-  if (hasGrown) return roleFor('growsWithRepeat');
+  if (lesson !== undefined) return roleFor(lesson);
   if (isOutputOfSingleFlow(writer, scene)) return roleFor('endsSingleFlow');
   if (writer.hasBusyInput) return roleFor('followsBusyRead');
   if (followsRead(writer)) return roleFor('followsRead');
@@ -116,13 +123,14 @@ export function feedsAnotherClient(
  * `outputs` has the topics that the user has named as outputs.
  */
 export function mayMistakeInput(traffic: Traffic, outputs: readonly string[]): boolean {
-  return traffic.writers.some(({ name, inputs, hasAcks, hasBusyInput, echoesInput }) => {
+  return traffic.writers.some((writer) => {
+    const { name, inputs, hasAcks, hasBusyInput, echoesInput } = writer;
     const topic = topicOf(name);
     const isRelay = echoesInput && isSingleFlow(traffic);
     return (
       inputs.length > 0 &&
       !outputs.includes(topic) &&
-      traffic.readers.some((it) => it.topic === topic && !leavesWithoutCommit(it)) &&
+      mayFeedGroup(traffic, writer) &&
       (!hasAcks || (hasBusyInput && !isRelay))
     );
   });
@@ -131,22 +139,44 @@ export function mayMistakeInput(traffic: Traffic, outputs: readonly string[]): b
 /** Returns `usual` without the inputs of each writer that has also written in `starved`, the run without deliveries. */
 export function withoutFalseInputs(usual: Traffic, starved: Traffic | undefined): Traffic {
   const uncaused = (starved?.writers ?? []).filter((it) => it.inputs.length === 0);
-  const isUncaused = ({ name, hasAcks }: Writer): boolean => {
-    const isNamed = uncaused.some((it) => it.name === name);
-    const isLike = (it: Writer): boolean =>
-      isNamed ? it.name === name : shapeOf(it.name) === shapeOf(name);
-    // An output is missing from the count if it shares its name with an input, or the shape of its random name. A write with
-    // acks=0 needs no full count, because the report names each such input.
-    const countOf = (writers: readonly Writer[]): number =>
-      writers.filter(isLike).reduce((sum, it) => sum + (hasAcks ? it.recordCount : 1), 0);
-    return countOf(uncaused) >= Math.max(1, countOf(usual.writers));
-  };
   return {
     ...usual,
     writers: usual.writers.map((it) =>
-      isUncaused(it) ? { ...it, inputs: [], hasBusyInput: false, echoesInput: false } : it,
+      isAmong(uncaused, it, usual)
+        ? { ...it, inputs: [], hasBusyInput: false, echoesInput: false }
+        : it,
     ),
   };
+}
+
+/** Returns whether `others`, which are writers of another run, have stored all records of a writer of `usual`. */
+export function isAmong(
+  others: readonly Writer[],
+  { name, hasAcks }: Writer,
+  usual: Traffic,
+): boolean {
+  const isNamed = others.some((it) => it.name === name);
+  const isLike = (it: Writer): boolean =>
+    isNamed ? it.name === name : shapeOf(it.name) === shapeOf(name);
+  // An output is missing from the count if it shares its name with an input, or the shape of its random name. A write with
+  // acks=0 needs no full count, because the report names each such input.
+  const countOf = (writers: readonly Writer[]): number =>
+    writers.filter(isLike).reduce((sum, it) => sum + (hasAcks ? it.recordCount : 1), 0);
+  return countOf(others) >= Math.max(1, countOf(usual.writers));
+}
+
+/** Returns whether a group reads a writer's topic and commits, as it would if the writer were a test that feeds it. */
+export function mayFeedGroup({ readers }: Traffic, { name }: Writer): boolean {
+  return readers.some((it) => it.topic === topicOf(name) && !leavesWithoutCommit(it));
+}
+
+/** Returns whether a writer follows no read, and supplies no group that is known to be a handler. */
+export function isSource(scene: Scene, writer: Writer): boolean {
+  const isHandler = (it: Reader): boolean => roleOfReader(scene, it).name === 'handler';
+  return (
+    !followsRead(writer) &&
+    !scene.readers.some((it) => it.topic === topicOf(writer.name) && isHandler(it))
+  );
 }
 
 function roleFor(reason: RoleReason): Role {

@@ -40,6 +40,8 @@ export type Reader = {
   readonly startsAtEnd: boolean;
   /** Whether the assignor would give a second member a partition. */
   readonly canShare: boolean;
+  /** The number of Fetch responses with records. */
+  readonly deliveryCount: number;
   readonly committedCount: number;
   /** Whether the group has committed every record of the topic. */
   readonly isCaughtUp: boolean;

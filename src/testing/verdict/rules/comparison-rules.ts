@@ -1,12 +1,24 @@
-/** The findings that only a comparison of runs shows: `outputRepeated`, `notIdempotent` and `resultMissing`. */
+/** The findings that only a comparison of runs shows: `outputRepeated`, and those that rest on the command's result. */
 
+import type { ChaosKind } from '../faults/chaos-kinds.ts';
 import { findingOf } from '../findings/finding-kinds.ts';
-import type { AuditFinding } from '../findings/report-types.ts';
+import type { AuditFinding, AuditKind } from '../findings/report-types.ts';
 import type { Trial } from '../judge/trial.ts';
 import type { Baseline } from '../model/baseline.ts';
-import { type Reader, topicOf } from '../model/traffic.ts';
+import { type Reader, topicOf, type Writer } from '../model/traffic.ts';
+import { rangeOf } from '../offset-ranges.ts';
 
-export function repeatedOutputs(baseline: Baseline, { traffic, audit }: Trial): AuditFinding[] {
+const FAILURE_KINDS: Readonly<Partial<Record<ChaosKind, AuditKind>>> = {
+  redeliver: 'notIdempotent',
+  badRecord: 'consumerStuck',
+};
+
+export function repeatedOutputs(
+  baseline: Baseline,
+  { inject, traffic, audit }: Trial,
+): AuditFinding[] {
+  // An inserted record has the key of a real one, and may have an output of its own.
+  if (inject === 'badRecord') return [];
   return baseline.grownOutputs(traffic).flatMap(({ before, after }) => {
     const recordCount = after.repeatedKeyCount - before.repeatedKeyCount;
     const topic = topicOf(after.name);
@@ -36,12 +48,27 @@ export function repeatedOutputs(baseline: Baseline, { traffic, audit }: Trial): 
 /** Returns the finding for a command that fails with a fault. `detail` says how, and what the control runs have shown. */
 export function failedCommandFinding(
   trial: Trial,
-  { clientId, group, topic, partition, library }: Reader,
+  { name, clientId, group, topic, partition, library }: Reader,
   detail: string,
 ): AuditFinding {
-  const kind = trial.inject === 'redeliver' ? 'notIdempotent' : 'resultMissing';
+  const kind = FAILURE_KINDS[trial.inject!] ?? 'resultMissing';
+  const inserted = trial.faults.find((it) => it.reader === name)?.inserted;
+  const place = inserted
+    ? { partition: inserted.partition, offsets: rangeOf(inserted.offset, inserted.offset + 1) }
+    : { partition, offsets: [] };
+  return findingOf({ kind, clientId, group, topic, ...place, recordCount: 1, detail }, library);
+}
+
+/** Returns the question about a refused write that follows no read. `detail` says how the command has ended. */
+export function abandonedWriteFinding(
+  { name, partition, library }: Writer,
+  detail: string,
+): AuditFinding {
+  const topic = topicOf(name);
+  const clientId = name.slice(topic.length + 1);
+  const kind = 'writeNotRetried';
   return findingOf(
-    { kind, clientId, group, topic, partition, offsets: [], recordCount: 1, detail },
+    { kind, clientId, group: null, topic, partition, offsets: [], recordCount: 1, detail },
     library,
   );
 }

@@ -11,6 +11,7 @@ const DEAD_LETTER_NAME =
   /dlq|dlt|dead.?letter|(?:^|[._-])(?:retry|errors?|rejected|poison)(?:$|[._-])/i;
 
 type Flow = Pick<Model, 'outputs' | 'commits'>;
+type Fate = 'replaced' | 'dropped' | 'unknown';
 
 export function findDroppedWrites(model: Flow): Evidence[] {
   const passedOver = model.outputs.openWrites().filter((it) => isPassedOver(model, it));
@@ -85,20 +86,24 @@ function isOutrun({ output, others }: OpenWrite, inputCount: number): boolean {
  * Judges a refused write whose input is committed. An application may rebuild a record for its retry, so content alone
  * proves nothing. Most write a fixed number of records for each of their `inputCount` inputs, and then the counts decide.
  */
-function fateOf(
-  write: OpenWrite,
-  inputCount: number,
-  droppedCount: number,
-): 'replaced' | 'dropped' | 'unknown' {
+function fateOf(write: OpenWrite, inputCount: number, droppedCount: number): Fate {
   const { output, others, isFromFeeder, isFollowed, mayBeRebuilt } = write;
   if ([...others].some((it) => holdsDeadLetters(it, output))) return 'replaced';
   if (isFollowed && output.storedCount % inputCount === 0) return 'replaced';
   if ([...others].some((it) => mayHoldDeadLetters(it, output))) return 'unknown';
+  if (write.isRedelivered) return fateAfterRedelivery(write, inputCount);
   // A router or a filter has no fixed number. A known output that got nothing further has lost the record all the same.
   if (!isFollowed && output.usual?.isOutput) return 'dropped';
   const isShort = (output.storedCount + droppedCount) % inputCount === 0;
   if (isShort && (inputCount > 1 || !isFromFeeder)) return 'dropped';
   return isFollowed && !mayBeRebuilt && !isFromFeeder ? 'dropped' : 'unknown';
+}
+
+/** A redelivery also repeats the output of other records, so only too few records prove anything. */
+function fateAfterRedelivery({ output, isFollowed }: OpenWrite, inputCount: number): Fate {
+  if (!isFollowed) return 'dropped';
+  if (!output.usual?.isOneToOne) return 'unknown';
+  return output.storedCount < inputCount ? 'dropped' : 'replaced';
 }
 
 /** A dead letter may wrap its record in any way, so every topic counts that has more records than without faults. */

@@ -1,5 +1,7 @@
 /** Orders the runs of a check, and keeps what has become of each point. */
+
 import { assert } from '../../../base/assert.ts';
+import { groupBy } from '../../../base/collections/maps.ts';
 import type { Fault } from '../faults/fault.ts';
 import type { Reason } from '../judge/table.ts';
 import type { Point } from './points.ts';
@@ -21,8 +23,10 @@ export type PointState = Pick<State, 'isCovered' | 'miss'> & {
 export class PointQueue {
   private readonly states: Map<Point, State>;
   private attempts: Attempt[] = [];
+  /** The points of the stages that have not begun. */
+  private readonly stages: Point[][];
   /** The first attempt of each fault, and the attempts that wait only for those. */
-  private readonly firstAttempts: ReadonlySet<Attempt>;
+  private firstAttempts: ReadonlySet<Attempt> = new Set();
   private readonly deferred: WeakSet<Attempt> = new WeakSet();
   /** The attempts that search a failed run for its cause. */
   private readonly searches: WeakSet<Attempt> = new WeakSet();
@@ -33,11 +37,14 @@ export class PointQueue {
     this.states = new Map(
       points.map((it) => [it, { triedForms: new Set(), isCovered: false, miss: null }]),
     );
-    this.attempts = this.inNextForm(points);
-    this.firstAttempts = new Set(this.attempts);
+    this.stages = [...groupBy(points, ({ stage }) => stage).values()];
   }
 
   take(): Attempt | undefined {
+    if (this.attempts.length === 0) {
+      this.attempts = this.inNextForm(this.stages.shift() ?? []);
+      this.firstAttempts = new Set(this.attempts);
+    }
     const attempt = this.attempts.shift();
     for (const it of attempt?.points ?? [])
       this.states.get(it)!.triedForms.add(keyOf(attempt!.form));

@@ -1,8 +1,8 @@
 /** Derives, from the run without faults, the points at which a fault can matter. */
 import type { ChaosKind } from '../faults/chaos-kinds.ts';
-import { type Fault, kindOf } from '../faults/fault.ts';
+import { type Fault, type InsertedValue, kindOf, LATER_ROUNDS_MAX } from '../faults/fault.ts';
 import type { ChaosAction, Moment } from '../faults/schedule.ts';
-import { followsRead, isCarelessFeeder, isObserver } from '../model/roles.ts';
+import { followsRead, isCarelessFeeder, isObserver, isSource } from '../model/roles.ts';
 import { type Reader, type Scene, type Traffic, topicOf, type Writer } from '../model/traffic.ts';
 
 /** One fault for one stream. */
@@ -18,11 +18,15 @@ export type Point = {
   readonly streams: readonly string[];
   readonly index: number;
   readonly position: number;
+  /** The points of a stage are tried when those of the earlier stages are done. */
+  readonly stage: number;
+  /** How often the fault may hit the stream in one run. Default: 1. */
+  readonly roundCount?: number;
   /** Each form is tried if the previous one has not arrived, or was too long for the command. */
   readonly forms: readonly Fault[];
 };
 
-type Site = Pick<Point, 'place' | 'streams' | 'index' | 'position' | 'forms'>;
+type Site = Pick<Point, 'place' | 'streams' | 'index' | 'position' | 'roundCount' | 'forms'>;
 type Probe = readonly [title: string, sites: (scene: Scene) => Site[]];
 
 /** The faults, likeliest first. */
@@ -81,6 +85,25 @@ const PROBES: readonly Probe[] = [
       ]),
   ],
 ];
+/** The faults that take long, or often prove nothing. They get what the others leave of the budget. */
+const SLOW_PROBES: readonly Probe[] = [
+  ['a repeat of every later delivery', laterRepeatSites],
+  [
+    'a write that fails until the client gives up',
+    (it) => writerSites(it, canRefuse, [{ type: 'outage' }]),
+  ],
+  [
+    'a failed write that follows no read',
+    (it) =>
+      writerSites(it, (writer) => writer.hasAcks && isSource(it, writer), [
+        { type: 'refuse', count: 1, isSource: true },
+      ]),
+  ],
+  ['a tombstone', (it) => insertSites(it, 'null')],
+  ['a malformed value', (it) => insertSites(it, 'malformed')],
+  ['an empty value', (it) => insertSites(it, 'empty')],
+  ['an unknown schema id', (it) => insertSites(it, 'unknownSchema')],
+];
 const VISITS: readonly Fault[] = [
   { type: 'join', timing: 'heldAck' },
   { type: 'join', timing: 'immediate' },
@@ -92,9 +115,17 @@ const SLOW_ACKS: readonly Fault[] = [
 
 /** `scenes` has an entry for each broker. */
 export function planPoints(scenes: readonly Scene[]): Point[] {
-  return PROBES.flatMap(([title, sites]) =>
-    scenes.flatMap((scene, broker) =>
-      sites(scene).map((site) => ({ kind: kindOf(site.forms[0]!), title, broker, ...site })),
+  return [PROBES, SLOW_PROBES].flatMap((probes, stage) =>
+    probes.flatMap(([title, sites]) =>
+      scenes.flatMap((scene, broker) =>
+        sites(scene).map((site) => ({
+          kind: kindOf(site.forms[0]!),
+          title,
+          broker,
+          stage,
+          ...site,
+        })),
+      ),
     ),
   );
 }
@@ -120,19 +151,45 @@ export function readerSites(scene: Scene, formsOf: (reader: Reader) => readonly 
   );
 }
 
-export function hasSeveralRecords(
-  { writers }: Traffic,
-  { topic, committedCount }: Reader,
-): boolean {
-  const own = writers.filter(({ name }) => topicOf(name) === topic);
-  return committedCount > 1 || own.reduce((sum, it) => sum + it.recordCount, 0) > 1;
+export function hasSeveralRecords(traffic: Traffic, reader: Reader): boolean {
+  const recordCount = sendersTo(traffic, reader).reduce((sum, it) => sum + it.recordCount, 0);
+  return reader.committedCount > 1 || recordCount > 1;
+}
+
+function sendersTo({ writers }: Traffic, { topic }: Reader): Writer[] {
+  return writers.filter(({ name }) => topicOf(name) === topic);
+}
+
+/** The broker cannot see where a test ends. Tests that share a group have separate writes and deliveries, though. */
+function laterRepeatSites(scene: Scene): Site[] {
+  const roundCountOf = (reader: Reader): number => {
+    const writeCount = sendersTo(scene, reader).reduce((sum, it) => sum + it.batchCount, 0);
+    return Math.min(writeCount - 1, reader.deliveryCount - 1, LATER_ROUNDS_MAX);
+  };
+  const formsOf = (reader: Reader): Fault[] =>
+    repeatForms(scene, reader).flatMap((it) =>
+      it.type === 'rewind' && (it.timing === 'heldAck' || it.timing === 'heartbeat')
+        ? [{ ...it, isLater: true }]
+        : [],
+    );
+  return readerSites(scene, (it) => (roundCountOf(it) > 0 ? formsOf(it) : [])).map((site) => ({
+    ...site,
+    roundCount: roundCountOf(scene.readers[site.index]!),
+  }));
+}
+
+/** A record can be put in front of a client's write, but not in front of the records with which a topic starts. */
+function insertSites(scene: Scene, value: InsertedValue): Site[] {
+  return readerSites(scene, (it) =>
+    sendersTo(scene, it).length > 0 ? [{ type: 'insert', value }] : [],
+  );
 }
 
 function repeatForms(scene: Scene, reader: Reader): Fault[] {
-  const { writers, isExactlyOnce } = scene;
-  const { topic, commits } = reader;
+  const { isExactlyOnce } = scene;
+  const { commits } = reader;
   if (commits === 'inTransactions') return [];
-  const senders = writers.filter((it) => it.hasAcks && topicOf(it.name) === topic);
+  const senders = sendersTo(scene, reader).filter(hasAcks);
   const forms: Fault[] = senders.length > 0 ? [{ type: 'rewind', timing: 'heldAck' }] : [];
   // The second attempt evicts the member, because some clients keep their position in a rebalance.
   forms.push({ type: 'rewind', timing: 'heartbeat', evicts: forms.length > 0 });

@@ -1,0 +1,160 @@
+/** The faults that only `odradek run --check` plans, as a broker delivers them to real requests. */
+
+import { expect, it, onTestFinished } from 'vitest';
+import { Client } from '../../../src/client/client.ts';
+import { Consumer } from '../../../src/client/consumer/consumer.ts';
+import { Producer } from '../../../src/client/producer/producer.ts';
+import type { DecodedRecord } from '../../../src/protocol/records/decode-batch.ts';
+import { TestingClient } from '../../../src/testing/api/testing-client.ts';
+import { LaterRounds, mergeRounds } from '../../../src/testing/chaos/application/later-rounds.ts';
+import { type Fault, kindOf, LATER_ROUNDS_MAX } from '../../../src/testing/verdict/faults/fault.ts';
+import { formOf } from '../../../src/testing/verdict/faults/fault-form.ts';
+import type { ChaosFault } from '../../../src/testing/verdict/faults/fault-text.ts';
+import { until } from '../../support/until.js';
+import { brokerWithApi } from '../launch-with-api.ts';
+
+/** Starts a broker with a fault at one stream, and a client whose group `billing` reads `topic`. */
+async function start(fault: Fault, stream: string, topic: string = 'orders') {
+  const broker = await brokerWithApi({
+    overrides: new Map([['offsets.topic.num.partitions', '1']]),
+  });
+  onTestFinished(() => broker.stop());
+  const api = new TestingClient(broker.adminUrl!);
+  const usual = [{ name: 'bills shop', recordCount: 1, isOutput: true, isOneToOne: true }];
+  await api.call('POST /testing/chaos/traffic', { body: { usual } });
+  const targets = [{ name: stream, position: 1 }];
+  await api.call('POST /testing/chaos', {
+    body: { seed: 0, kind: kindOf(fault), form: formOf(fault), targets },
+  });
+  const bootstrapServers = `127.0.0.1:${broker.listeners[0]!.port}`;
+  const client = new Client({ bootstrapServers, clientId: 'shop' });
+  onTestFinished(() => client.close());
+  const consumer = new Consumer(client, {
+    groupId: 'billing',
+    groupProtocol: 'consumer',
+    offsetReset: 'earliest',
+  });
+  onTestFinished(() => consumer.close());
+  const send = async (to: string, retryMs: number = 30_000) => {
+    const creator = new Producer(client, { allowAutoTopicCreation: true });
+    const sender = new Producer(client, { isIdempotent: false, retryMs });
+    sender.setTopic(await creator.loadTopic(to));
+    const record = { key: Buffer.from('order-1'), value: Buffer.from('10'), headers: [] };
+    return sender.send(to, { ...record, timestampMs: Date.now(), partition: 0 });
+  };
+  const read = async (count: number) => {
+    const records: DecodedRecord[] = [];
+    await until(`${count} records`, 30_000, async () => {
+      for (const batch of await consumer.poll(50)) records.push(...batch.records());
+      return records.length >= count;
+    });
+    return records;
+  };
+  return {
+    api,
+    consumer,
+    send,
+    read,
+    subscribe: () => consumer.subscribe([topic]),
+    commit: (offset: number) => consumer.commit([{ topic, partition: 0, offset }]),
+    faults: async () => (await api.call('GET /testing/chaos')).items,
+  };
+}
+
+it.each([
+  ['null', null],
+  ['empty', ''],
+  ['malformed', '7b22ff'],
+  ['unknownSchema', '007fffffff00'],
+  ['valid', '3130'],
+] as const)(
+  'badRecord stores the value %s in front of the first write only',
+  async (value, hex) => {
+    const { send, subscribe, read, commit, faults } = await start(
+      { type: 'insert', value },
+      'orders billing',
+    );
+    expect([await send('orders'), await send('orders')]).toMatchObject([
+      { offset: 1 },
+      { offset: 2 },
+    ]);
+    subscribe();
+    const [bad] = await read(3);
+    expect([`${bad!.key}`, bad!.value?.toString('hex') ?? null]).toEqual(['order-1', hex]);
+    await commit(1);
+    expect(await faults()).toMatchObject([
+      { reach: 'fetched', inserted: { offset: 0 }, isLooping: false },
+    ]);
+    await commit(2);
+    expect(await faults()).toMatchObject([{ reach: 'committed' }]);
+  },
+);
+
+it('the control for copies stores the output twice, and the input once', async () => {
+  const fault: Fault = { type: 'copy', topics: ['bills'], ackDelayMs: 0 };
+  const { send, subscribe, read, faults } = await start(fault, 'orders billing', 'bills');
+  expect([await send('orders'), await send('bills')]).toMatchObject([{ offset: 0 }, { offset: 1 }]);
+  subscribe();
+  expect((await read(2)).map(({ key, value }) => `${key} ${value}`)).toEqual([
+    'order-1 10',
+    'order-1 10',
+  ]);
+  expect(await faults()).toMatchObject([{ text: 'The output was stored twice.' }]);
+});
+
+it.each([
+  ['skips', false, [{ kind: 'sendErrorIgnored', topic: 'bills' }]],
+  ['handles', true, []],
+])(
+  'the audit judges a handler that %s the redelivery after an outage',
+  async (_, resends, risks) => {
+    const { api, consumer, send, subscribe, read, commit, faults } = await start(
+      { type: 'outage' },
+      'bills shop',
+    );
+    await send('orders');
+    subscribe();
+    await read(1);
+    await expect(send('bills', 0)).rejects.toThrow('NOT_ENOUGH_REPLICAS');
+    consumer.seek({ topic: 'orders', partition: 0, nextOffset: 0 });
+    await read(1);
+    if (resends) expect(await send('bills', 0)).toMatchObject({ offset: 0 });
+    await commit(1);
+    const report = await api.call('GET /testing/audit');
+    expect(report.risks.filter(({ kind }) => kind !== 'notResent')).toMatchObject(risks);
+    expect((await faults()).map((it) => it.isIncomplete)).toEqual([undefined]);
+  },
+);
+
+it('a write that follows no read is refused once, and its retry is noticed', async () => {
+  const { send, faults } = await start({ type: 'refuse', count: 1, isSource: true }, 'rows shop');
+  await expect(send('rows')).rejects.toThrow();
+  expect((await faults()).map((it) => it.isResent)).toEqual([undefined]);
+  await send('rows');
+  expect(await faults()).toMatchObject([{ isSource: true, isResent: true }]);
+});
+
+it('each later delivery of new records is a round, up to a limit that the report names', () => {
+  const gaps: string[] = [];
+  const rounds = new LaterRounds((gap) => gaps.push(gap));
+  const plan = { id: 'point-1', position: 1, variant: 0 } as const;
+  const beginsRound = (offset: number): boolean =>
+    rounds.takeDelivery(plan, 'orders', new Map([['orders-0', offset]])) !== null;
+  expect(rounds.takeWrite('orders')).toBe(false);
+  expect([0, 0, 1, 1, 0, 3].map(beginsRound)).toEqual([false, false, true, false, false, true]);
+  expect(rounds.takeWrite('orders')).toBe(true);
+  expect(gaps).toEqual([]);
+  const further = Array.from({ length: LATER_ROUNDS_MAX }, (_, at) => 4 + at);
+  expect(further.filter(beginsRound)).toHaveLength(LATER_ROUNDS_MAX - 2);
+  expect(gaps[0]).toContain('later deliveries of orders');
+});
+
+it('the rounds of a stream reach only as far as the least of them', () => {
+  const reachOf = (...rounds: Partial<ChaosFault>[]) =>
+    mergeRounds(rounds.map((it, at) => ({ id: `point-1/${at}`, ...it }) as ChaosFault)).map(
+      ({ id, reach, isIncomplete }) => [id, reach ?? isIncomplete],
+    );
+  expect(reachOf({ reach: 'settled' }, { reach: 'committed' })).toEqual([['point-1', 'committed']]);
+  expect(reachOf({ reach: 'settled' }, { isIncomplete: true })).toEqual([['point-1', 'fetched']]);
+  expect(reachOf({ isIncomplete: true })).toEqual([['point-1', true]]);
+});
