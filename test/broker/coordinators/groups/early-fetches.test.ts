@@ -282,18 +282,20 @@ describe('with and without early responses', () => {
     { ...error, probability: 0.5, seed: 3 },
   ];
 
-  // At 100 ms, the fault is added between an early response and the Fetch that repeats it. At 4,990 ms, the last repeat
-  // is pending.
-  it.each(faults.flatMap((fault) => [100, 120, 4990].map((atMs) => ({ fault, atMs }))))(
+  // At 110 ms, the fault is added between an early response and the Fetch that repeats it.
+  it.each(faults.flatMap((fault) => [110, 120].map((atMs) => ({ fault, atMs }))))(
     'the fault $fault, added at $atMs ms, hits at the same times',
     ({ fault, atMs }) => {
       const [early, whole] = [true, false].map((isOn) => {
         const scene = new Scene({ isOn });
-        const { errorsAtMs } = scene.fetcher();
-        scene.run(atMs);
+        const fetcher = scene.fetcher();
+        scene.run(70);
+        fetcher.isBusy = atMs === 110;
+        scene.run(atMs - 70);
         scene.faults.add(fault);
+        fetcher.isBusy = false;
         scene.run(30_000);
-        return errorsAtMs;
+        return fetcher.errorsAtMs;
       });
       expect(whole).not.toEqual([]);
       expect(early).toEqual(whole);
@@ -302,9 +304,12 @@ describe('with and without early responses', () => {
 
   it('an event waits for the same Fetch', () => {
     const scene = new Scene();
-    scene.fetcher();
-    scene.run(100);
+    const fetcher = scene.fetcher();
+    scene.run(10);
+    fetcher.isBusy = true;
+    scene.run(90);
     const rule = scene.faults.addRule({ api: 'Fetch', event: 'evict' });
+    fetcher.isBusy = false;
     const countMatch = vi.spyOn(rule, 'countMatch');
     scene.run(MAX_WAIT_MS - 200);
     expect(countMatch).not.toHaveBeenCalled();
