@@ -15,9 +15,10 @@ import {
 } from '../../containers/docker/compose-arguments.ts';
 import {
   affectedServices,
-  deletesVolumes,
+  entersContainers,
   guardData,
   isHarmless,
+  needsValidFiles,
 } from '../../containers/docker/data-guard.ts';
 import {
   findCompose,
@@ -99,8 +100,7 @@ async function runInProject(
     { mode: 0o600 },
   );
   const words = [...compose, ...projectOptions(project, file), ...args.passed];
-  // If `COMPOSE_PROJECT_NAME` is set and the files have an error, `down` ignores them and deletes all of the project's volumes.
-  const status = deletesVolumes(args)
+  const status = needsValidFiles(args, project)
     ? await run([...words, 'config', '--quiet', ...(args.services ?? [])])
     : 0;
   return status === 0 ? run([...words, command, ...args.rest]) : status;
@@ -127,7 +127,8 @@ function openProject(args: ComposeArguments): ComposeProject | null {
       environment: process.env,
     });
   } catch (error) {
-    if (error instanceof NoComposeFileError && isHarmless(args)) return null;
+    if (error instanceof NoComposeFileError && (isHarmless(args) || entersContainers(args)))
+      return null;
     throw error;
   }
 }

@@ -42,7 +42,10 @@ const COMMAND_OPTIONS: ReadonlyMap<string, string> = new Map(
       no-TTY t,tty p,publish= pull= q,quiet quiet-build quiet-pull remove-orphans rm P,service-ports use-aliases u,user=
       v,volume= w,workdir=`,
     down: 'remove-orphans rmi= t,timeout= v,volumes volume',
-    rm: 'f,force s,stop v,volumes',
+    rm: 'a,all f,force s,stop v,volumes',
+    wait: 'down-project',
+    exec: 'd,detach e,env= index= i,interactive T,no-tty no-TTY privileged t,tty u,user= w,workdir=',
+    cp: 'all a,archive L,follow-link index=',
     start: 'wait wait-timeout=',
     restart: 'no-deps t,timeout=',
     scale: 'no-deps',

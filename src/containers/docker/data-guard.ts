@@ -10,28 +10,51 @@ import { type ComposeArguments, hasFlag } from './compose-arguments.ts';
 import type { ProjectContainer } from './docker-cli.ts';
 import type { ServicePlan } from './project-plan.ts';
 
-/** These commands create, start and remove no container. Any other may, including one that a later Compose adds. */
+/** These commands create, start, enter and remove no container. Any other may, including one that a later Compose adds. */
 const HARMLESS_COMMANDS: readonly string[] = [
-  ...'attach build commit config convert cp events exec export images kill'.split(' '),
+  ...'attach build commit config convert events export images kill'.split(' '),
   ...'logs pause port ps pull push stats stop top unpause volumes wait'.split(' '),
 ];
 
-export function isHarmless({ command }: ComposeArguments): boolean {
-  return HARMLESS_COMMANDS.includes(command);
+export function isHarmless(args: ComposeArguments): boolean {
+  return HARMLESS_COMMANDS.includes(args.command) && !dropsProject(args);
 }
 
-export function deletesVolumes({ command, commandOptions }: ComposeArguments): boolean {
+/** Returns whether a command only works inside containers that exist. */
+export function entersContainers({ command }: ComposeArguments): boolean {
+  return /^(?:exec|cp)$/.test(command);
+}
+
+/**
+ * Returns whether Compose must accept the files and the named services first. After an error in them, it turns to the
+ * project that `COMPOSE_PROJECT_NAME` names, in spite of `--project-name`, and removes whatever has that project's label.
+ */
+export function needsValidFiles(args: ComposeArguments, project: ComposeProject): boolean {
+  const removes = /^(?:down|rm)$/.test(args.command) || dropsProject(args);
+  return deletesVolumes(args) || (removes && project.hasNameVariable);
+}
+
+/** `wait --down-project` ends by removing every container with the project's label. */
+function dropsProject({ command, commandOptions }: ComposeArguments): boolean {
+  return command === 'wait' && hasFlag(commandOptions, 'down-project');
+}
+
+function deletesVolumes({ command, commandOptions }: ComposeArguments): boolean {
   return (
     /^(?:down|rm)$/.test(command) && ['volumes', 'volume'].some((it) => hasFlag(commandOptions, it))
   );
 }
 
-/** Returns the services that a command may create, start or remove. */
+/** Returns the services that a command may create, start, enter or remove. */
 export function affectedServices(
   { command, services, commandOptions }: ComposeArguments,
   project: ComposeProject,
   plans: readonly ServicePlan[],
 ): ServicePlan[] {
+  if (services !== null && command === 'exec')
+    return plans.filter(({ name }) => name === services[0]);
+  if (services !== null && command === 'cp')
+    return plans.filter(({ name }) => services.some((it) => it.startsWith(`${name}:`)));
   const named = services?.map((it) => it.split('=')[0]!);
   if (named === undefined || named.some((name) => !plans.some((it) => it.name === name)))
     return [...plans];
@@ -56,7 +79,9 @@ export function guardData(
   const { command, commandOptions } = args;
   const affected = affectedServices(args, project, plans);
   const removesOrphans =
-    hasFlag(commandOptions, 'remove-orphans') || isTrue(project.variable('COMPOSE_REMOVE_ORPHANS'));
+    dropsProject(args) ||
+    hasFlag(commandOptions, 'remove-orphans') ||
+    (isTrue(project.variable('COMPOSE_REMOVE_ORPHANS')) && !entersContainers(args));
   const isAtRisk = ({ service, image }: ProjectContainer): boolean => {
     const plan = plans.find(({ name }) => name === service);
     if (plan !== undefined)
@@ -68,14 +93,32 @@ export function guardData(
   };
   const real = containers.filter((it) => !it.isOurs && isAtRisk(it));
   if (real.length > 0) throw realContainersError(command, real, project, plans);
-  const kept = affected.find(({ part, replacement }) => part === 'broker' && !replacement);
-
-  if (kept !== undefined && deletesVolumes(args))
+  if (deletesVolumes(args)) refuseRealVolumes(command, affected, plans);
+  if (args.services === null && project.hasNameVariable && needsValidFiles(args, project))
     throw new UserError(
-      `${command} --volumes would delete the data of the real broker ${kept.name}, which Odradek never does. ` +
-        `Leave out --volumes, or use docker compose ${command} --volumes`,
+      `${command} was not run, because Odradek cannot read its options. ` +
+        `Check them with docker compose ${command} --help, and give each flag without a value`,
     );
   refuseScaling(args, plans);
+}
+
+/** A real broker cannot open its data without that of its ZooKeeper. */
+function refuseRealVolumes(
+  command: string,
+  affected: readonly ServicePlan[],
+  plans: readonly ServicePlan[],
+): void {
+  const isRealBroker = (it: ServicePlan): boolean => it.part === 'broker' && !it.replacement;
+  const isRealZookeeper = (it: ServicePlan): boolean =>
+    (it.part === 'zookeeper' || it.image.includes('zookeeper')) && !it.replacement;
+  if (!plans.some(isRealBroker)) return;
+  const real = affected.find(isRealBroker) ?? affected.find(isRealZookeeper);
+  if (real === undefined) return;
+  const kind = isRealBroker(real) ? 'broker' : 'ZooKeeper';
+  throw new UserError(
+    `${command} --volumes would delete the data of the real ${kind} ${real.name}, which Odradek never does. ` +
+      `Leave out --volumes, or use docker compose ${command} --volumes`,
+  );
 }
 
 /** The replicas of a service would all get the same node id. */
@@ -103,7 +146,7 @@ function realContainersError(
   const beside = `run docker compose stop, and then use another project: odradek compose -p ${project.name}-odradek up`;
   return new UserError(
     [
-      `${command} was not run, because it could replace, start or remove containers that may hold real Kafka's data:`,
+      `${command} was not run, because it could change or remove containers that may hold real Kafka's data:`,
       ...containers.map(({ name, image }) => `  ${name} (${image})`),
       'Choose one of these:',
       '- Remove them with docker compose down. Named volumes and bind mounts keep their data, and any other data is lost.',

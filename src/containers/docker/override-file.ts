@@ -2,11 +2,13 @@
  * Writes the Compose file that puts Odradek's image into a project. Compose merges mounts by their target, so an empty
  * `tmpfs` takes the place of each mount with Kafka's data. A recreated container inherits no `tmpfs`, in either direction.
  */
-import { isAbsolute, relative } from 'node:path';
+import { existsSync } from 'node:fs';
+import { isAbsolute, posix, relative, sep } from 'node:path';
 import { repositoryOf, TOOLBOX_IMAGE } from '../compose/roles.ts';
+import { imageOf } from '../compose/service-image.ts';
 import { REPLACES_VARIABLE } from '../image/images.ts';
 import { REPLACES_LABEL } from './docker-cli.ts';
-import { IMAGE_VOLUME, sourceOf } from './kafka-data.ts';
+import { IMAGE_VOLUME, likelyDataVolumes, sourceOf, ZOOKEEPER_DATA } from './kafka-data.ts';
 import type { ServicePlan } from './project-plan.ts';
 import type { Replacement } from './replacement.ts';
 
@@ -58,20 +60,48 @@ export function hiddenTargets(
   projectDirectory: string,
 ): string[] {
   const own = [...(plan.replacement?.data.mounts.keys() ?? [])];
-  const isHelper = plan.role === 'set-up' || TOOLBOX_IMAGE.test(repositoryOf(plan));
+  const isHelper =
+    plan.role === 'set-up' || (plan.part !== 'broker' && TOOLBOX_IMAGE.test(repositoryOf(plan)));
   if (plan.replacement === undefined && !isHelper) return [];
   // A broker that mounts the whole project shares it with services that only need their scripts.
   const isProject = (source: string): boolean =>
-    isAbsolute(source) && !relative(source, projectDirectory).startsWith('..');
+    isAbsolute(source) && contains(source, projectDirectory);
   const sources = dataSources(plans).filter((it) => !isProject(it));
   const shared = [...plan.mounts].filter(([, it]) => sources.includes(sourceOf(it)));
-  return [...new Set([...own, ...shared.map(([target]) => target)])];
+  const whole = [...own, ...shared.map(([target]) => target)];
+  const directories = plans
+    .flatMap(({ replacement }) => replacement?.data.hostDirectories ?? [])
+    .filter((it) => !isProject(it));
+  const overlapping = [...plan.mounts].flatMap(([target, it]) =>
+    'path' in it && !whole.includes(target) ? overlaps(plan, target, it.path, directories) : [],
+  );
+  return [...new Set([...whole, ...overlapping])];
+}
+
+/** Returns where a bind mount shows data, because its source is inside one of `directories`, or above some. */
+function overlaps(
+  { mounts, tmpfs }: ServicePlan,
+  target: string,
+  source: string,
+  directories: readonly string[],
+): string[] {
+  if (directories.some((it) => contains(it, source))) return [target];
+  // Docker would create a missing mount point on the host.
+  return directories
+    .filter((it) => contains(source, it) && existsSync(it))
+    .map((it) => posix.join(target, ...relative(source, it).split(sep)))
+    .filter((it) => !mounts.has(it) && !tmpfs.includes(it));
+}
+
+function contains(directory: string, path: string): boolean {
+  const way = relative(directory, path);
+  return !isAbsolute(way) && way.split(sep)[0] !== '..';
 }
 
 function dataSources(plans: readonly ServicePlan[]): string[] {
   const mounts = plans.flatMap(({ replacement, part }) =>
     [...(replacement?.data.mounts ?? [])].filter(
-      ([target]) => part === 'broker' || /data|log|zookeeper\/?$/.test(target),
+      ([target]) => part === 'broker' || ZOOKEEPER_DATA.test(target),
     ),
   );
   return mounts.map(([, it]) => sourceOf(it)).filter((it) => it !== '');
@@ -89,7 +119,13 @@ function kafkaVolumes(plans: readonly ServicePlan[]): string[] {
       (it) => !server.replacement || data.includes(it) || !ofOthers.includes(it),
     ),
   );
-  return [...new Set(volumes)];
+  const unrecognized = plans.filter(
+    (it) =>
+      (it.part === null || it.part === 'set-up') &&
+      it.replacement === undefined &&
+      imageOf(it)?.vendor !== 'odradek',
+  );
+  return [...new Set([...volumes, ...unrecognized.flatMap(likelyDataVolumes)])];
 }
 
 function replacedFields(

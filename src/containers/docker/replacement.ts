@@ -43,7 +43,7 @@ const TITLES: Readonly<Record<KafkaPart, string>> = {
   connect: 'Connect, built-in connectors',
   'set-up': 'set-up script',
 };
-const NO_DATA: KafkaData = { mounts: new Map(), survivesDown: false };
+const NO_DATA: KafkaData = { mounts: new Map(), hostDirectories: [], survivesDown: false };
 const OWN_CHECK = { test: ['CMD', 'odradek-ready'] };
 const PLUGIN_DIRS = '/usr/share/java,/usr/share/confluent-hub-components,/kafka/connect';
 const OWN_CLASS = /_(?:EXTENSION|AUTHORIZER|POLICY|BUILDER)_CLASS(?:ES|_NAME)?$/;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { parseComposeArguments } from '../../../src/containers/docker/compose-arguments.ts';
-import { guardData } from '../../../src/containers/docker/data-guard.ts';
+import { guardData, needsValidFiles } from '../../../src/containers/docker/data-guard.ts';
 import type { ProjectContainer } from '../../../src/containers/docker/docker-cli.ts';
 import { broker, plan, ZOOKEEPER } from './planned-project.ts';
 
@@ -42,6 +42,7 @@ it.each([
     'up --later-option db',
   ],
   ...['up --remove-orphans db', 'scale kafka=0', '--dry-run=false up --no-deps=false app'],
+  ...['wait db --down-project', 'exec -u 0 -T kafka rm -v a', 'cp -a a kafka:/var/lib/kafka/data'],
 ])('refuses %s while the broker has a container of its own image', (line) => {
   expect(() => guard(line, [REAL])).toThrow(
     /shop-kafka-1 \(confluentinc.*docker compose down.*-p shop-odradek/s,
@@ -53,7 +54,9 @@ it.each([
   'ps',
   'logs -f',
   'stop',
-  'exec kafka rm -v a',
+  'wait db',
+  'exec -e A=1 app rm -v kafka',
+  'cp kafka app:/kafka',
   'up -d db',
   'up --no-deps app',
   'run db kafka',
@@ -66,6 +69,7 @@ it.each([
 it('refuses to remove a real broker of another file as an orphan', () => {
   const orphan = { ...REAL, service: 'queue' };
   expect(() => guard('down --remove-orphans', [orphan])).toThrow('shop-kafka-1');
+  expect(() => guard('wait --down-project db', [orphan])).toThrow('shop-kafka-1');
   expect(() => guard('down', [orphan])).not.toThrow();
   expect(() => guard('down --remove-orphans', [{ ...orphan, image: 'redis' }])).not.toThrow();
 });
@@ -77,6 +81,30 @@ it('runs a broker that keeps its image, but never deletes its volumes', () => {
     expect(() => guard(line, [], ['kafka'])).toThrow(
       'would delete the data of the real broker kafka',
     );
+});
+
+it('never deletes the volumes of the ZooKeeper of a real broker', () => {
+  expect(() => guard('rm -sv zookeeper', [], ['kafka'])).toThrow('the real ZooKeeper zookeeper');
+  expect(() => guard('rm -sv db', [], ['kafka'])).not.toThrow();
+  expect(() => guard('down -v', [], ['zookeeper'])).not.toThrow();
+});
+
+it.each([
+  ['down', 'COMPOSE_PROJECT_NAME=real', true],
+  ['rm -f kafka', 'COMPOSE_PROJECT_NAME=real', true],
+  ['wait --down-project db', 'COMPOSE_PROJECT_NAME=real', true],
+  ['logs', 'COMPOSE_PROJECT_NAME=real', false],
+  ['down', '', false],
+  ['down -v', '', true],
+])('before %s with the .env "%s", has Compose validate the files: %s', (line, text, expected) => {
+  const { project } = plan(SERVICES, { '.env': text });
+  expect(needsValidFiles(parseComposeArguments(line.split(' ')), project)).toBe(expected);
+});
+
+it('refuses to remove services whose names it cannot have validated', () => {
+  const { project, plans } = plan(SERVICES, { '.env': 'COMPOSE_PROJECT_NAME=shop' });
+  const args = parseComposeArguments(['down', '-v=true', 'kafka', 'typo']);
+  expect(() => guardData(args, project, plans, [])).toThrow('cannot read its options');
 });
 
 it('refuses to scale a replaced broker', () => {

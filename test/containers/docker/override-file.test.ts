@@ -77,10 +77,37 @@ it("hides Kafka's data from a helper container, and leaves every other mount", (
   ]);
 });
 
+it('hides the data from a helper that mounts a directory above it or inside it', () => {
+  const volumes = ['./data:/all', './data/kafka/orders-0:/one', './data/kafka-ui:/ui'];
+  const { textFor } = plan(
+    {
+      // Docker would create the mount point of a directory that does not exist in the project.
+      zookeeper: { ...ZOOKEEPER, volumes: ['./data/absent:/var/lib/zookeeper/data'] },
+      kafka: broker('kafka', {}, { volumes: ['./data/kafka:/var/lib/kafka/data'] }),
+      wipe: { image: 'busybox', command: 'rm -r /all/kafka/orders-0', volumes },
+    },
+    { 'data/kafka/orders-0/0.log': '' },
+  );
+  expect(parse(textFor(false)).services.wipe?.volumes).toEqual([
+    { type: 'tmpfs', target: '/all/kafka' },
+    { type: 'tmpfs', target: '/one' },
+  ]);
+});
+
 it("takes Kafka's and ZooKeeper's volumes from those that down may delete", () => {
   const { textFor } = plan(SHARING);
   expect(textFor(true).match(/\w+(?=": !override \{external: true\})/g)).toEqual(['zk', 'data']);
   expect(textFor(false)).not.toContain('external');
+});
+
+it('also takes the data volumes of a broker that it does not recognize, and of a data container', () => {
+  const { textFor } = plan({
+    queue: { build: '.', volumes: ['a:/bitnami/kafka', 'scripts:/opt/kafka-scripts'] },
+    events: { image: 'acme/events', environment: { KAFKA_LOG_DIRS: '/b/c' }, volumes: ['b:/b'] },
+    store: { image: 'busybox', volumes: ['c:/var/lib/zookeeper/data'] },
+    db: { image: 'bitnami/postgresql', volumes: ['rows:/bitnami'] },
+  });
+  expect(textFor(true).match(/\w+(?=": !override)/g)).toEqual(['a', 'b', 'c']);
 });
 
 it("repeats no secret, and applies --pull only to the file's own images", () => {

@@ -26,6 +26,8 @@ export type ProjectChoice = {
 
 export type ComposeProject = {
   readonly name: string;
+  /** Whether `COMPOSE_PROJECT_NAME` is set, even if an option takes precedence. */
+  readonly hasNameVariable: boolean;
   readonly directory: string;
   readonly files: readonly string[];
   /** The files of variables that were read. A later one takes precedence. */
@@ -90,6 +92,7 @@ export function readProject(choice: ProjectChoice): ComposeProject {
   unset = new Set();
   return {
     ...{ name, directory, files, envFiles, variable: get, services, inactive, unsetVariables },
+    hasNameVariable: Boolean(variables.get('COMPOSE_PROJECT_NAME')),
     sharedNetworks: sharedNetworksOf(roots),
   };
 }
