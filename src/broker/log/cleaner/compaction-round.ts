@@ -220,6 +220,7 @@ export class CompactionRound {
       isIn = yield* swapIn(log, cleaned, group, endOffset, pacer, isStale, () => {
         isIn = true;
         this.isSwapping = true;
+        log.missing.tombstones.onCleaned(this.removedEndOffset);
       });
       this.isSwapping = false;
     } finally {

@@ -19,6 +19,8 @@ export class RemovedTombstones {
   private readonly disk: Disk;
   private readonly owner: Owner;
   private offset = 0;
+  /** The offset for the file. It is ahead of `offset` from `extendForCleaner` until the cleaned segment is swapped in. */
+  private fileOffset = 0;
   /** The highest offset that this process has fsynced. The file that it has loaded may only be in the page cache. */
   private flushedOffset = 0;
   private isStored = false;
@@ -47,7 +49,7 @@ export class RemovedTombstones {
 
   /** Returns whether the log may already lose tombstones and markers below `endOffset`. */
   covers(endOffset: number): boolean {
-    return endOffset <= (this.isStored ? this.flushedOffset : this.offset);
+    return endOffset <= this.offset && (!this.isStored || endOffset <= this.flushedOffset);
   }
 
   /** Must be called before the log loses, or skips, a tombstone or a marker below `endOffset`. It can block on an fsync. */
@@ -56,17 +58,25 @@ export class RemovedTombstones {
     this.offset = Math.max(this.offset, endOffset);
     if (!this.isStored) return;
     this.write(true);
-    this.flushedOffset = this.offset;
+    this.flushedOffset = Math.max(this.offset, this.fileOffset);
   }
 
-  /** Like `extendTo`, but fsyncs in the background. It also creates the file if the log has other replicas. */
+  /**
+   * Extends only the file, and fsyncs it in the background: until `onCleaned`, a follower can still fetch the tombstones. It
+   * also creates the file if the log has other replicas.
+   */
   *extendForCleaner(log: FileOwner & { readonly hasPeers: boolean }, endOffset: number): Task {
     const offset = Math.max(this.offset, endOffset);
-    this.offset = offset;
+    this.fileOffset = Math.max(this.fileOffset, offset);
     if (this.isStored ? this.covers(endOffset) : !log.hasPeers) return;
     this.write(false);
     yield flushOf(log, REMOVED_TOMBSTONES_FILE, DIRECTORY);
     this.flushedOffset = Math.max(this.flushedOffset, offset);
+  }
+
+  /** Must be called when the log begins to show the removals that `extendForCleaner` has announced. */
+  onCleaned(endOffset: number): void {
+    this.offset = Math.max(this.offset, endOffset);
   }
 
   /** Creates the file without an fsync, unless it exists. Its loss only costs a follower a copy. */
@@ -75,7 +85,8 @@ export class RemovedTombstones {
   }
 
   private write(isDurable: boolean): void {
-    writeLines(this.disk, this.path, [String(this.offset)], isDurable);
+    const offset = Math.max(this.offset, this.fileOffset);
+    writeLines(this.disk, this.path, [String(offset)], isDurable);
     this.isStored = true;
   }
 

@@ -1,5 +1,6 @@
 /** A follower copies a compacted log again only if its leader cannot rule out that it has missed a tombstone or a marker. */
 import { describe, expect, it, vi } from 'vitest';
+import { DIRECTORY as DIRECTORY_ENTRIES, flushOf } from '../../../../src/broker/log/tasks/task.ts';
 import {
   CLEANING,
   COMPACTED,
@@ -63,6 +64,33 @@ describe('a follower that restarts while its leader cleans rejoins without a cop
     cluster.append(-1, 'changed', true);
     outliveTombstones(cluster);
     expectRejoin(cluster, 3, 0);
+  });
+
+  it('if the cleaner has yet to swap in the segment without the tombstone', () => {
+    const cluster = withStoppedFollower();
+    cluster.append(-1, 'changed', true);
+    const log = cluster.log(1);
+    const { tombstones } = log.missing;
+    const extend = tombstones.extendForCleaner.bind(tombstones);
+    let isPaused = false;
+    const spy = vi.spyOn(tombstones, 'extendForCleaner').mockImplementation(function* (...args) {
+      yield* extend(...args);
+      isPaused = args[1] > 0;
+      while (isPaused) yield flushOf(log, DIRECTORY_ENTRIES);
+    });
+    for (let round = 0; !isPaused; round++) {
+      expect(round).toBeLessThan(20);
+      cluster.append(-1, 'other');
+      log.roll(cluster.clock.wallMs);
+      cluster.runFor(1000);
+    }
+    cluster.restart(3);
+    cluster.awaitInSync();
+    expect(copyCount(cluster, 3)).toBe(0);
+    expect(offsetsBelow(cluster, 3, 6)).toContain(5);
+    spy.mockRestore();
+    isPaused = false;
+    cluster.runUntil(() => tombstones.endOffset === 6, 'the swap');
   });
 
   it('if the removed tombstone is its own last record', () => {
