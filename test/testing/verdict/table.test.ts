@@ -69,6 +69,20 @@ const CONDITIONS: Readonly<Record<string, string>> = {
   'keepsRevoked no': 'except in kafka-go and @platformatic/kafka',
 };
 
+/** These findings explain a failed command, so the table's `failure` rows decide them. */
+const EXPLANATIONS = ['notIdempotent', 'resultMissing', 'consumerStuck'];
+const NOTES: Readonly<Record<string, string>> = {
+  observer: "the consumer may be the test's own",
+  batches: 'the test depends on the size of a batch',
+};
+
+function explanationCondition(): string {
+  const reasons = VERDICT_TABLE.filter(
+    ({ when, verdict }) => `${when.subject}` === 'failure' && verdict === 'note',
+  ).map(({ reason }) => NOTES[reason] ?? expect.fail(`add the words for "${reason}"`));
+  return `unless ${[...new Set(reasons)].join(', or ')}`;
+}
+
 function conditionOf({ when }: Row): string {
   // No worker is killed in the run without faults.
   const conditions = Object.entries(when)
@@ -85,11 +99,10 @@ function manualTable(): string {
   );
   const kindsByText = new Map<string, string[]>();
   for (const kind of AUDIT_KINDS) {
-    const text =
-      failing
-        .filter((row) => valuesOf(row, 'subject').includes(kind))
-        .map(conditionOf)
-        .join('; ') || 'never';
+    const rows = failing.filter((row) => valuesOf(row, 'subject').includes(kind));
+    const text = EXPLANATIONS.includes(kind)
+      ? explanationCondition()
+      : rows.map(conditionOf).join('; ') || 'never';
     kindsByText.set(text, [...(kindsByText.get(text) ?? []), `\`${kind}\``]);
   }
   const rows = [...kindsByText].map(
