@@ -18,7 +18,14 @@ export function openRegistryService(
   settings: RegistrySettings,
   logger: BrokerLogger,
 ): Promise<FastifyInstance> {
-  const open = (): Promise<FastifyInstance> => openRegistryApp({ ...settings, logger });
+  let attemptCount = 0;
+  const open = (): Promise<FastifyInstance> => {
+    if (++attemptCount === 2)
+      logger.info('waiting for the brokers', {
+        'kafkastore.init.timeout.ms': settings.initTimeoutMs,
+      });
+    return openRegistryApp({ ...settings, logger });
+  };
   return withRetries({ isOpen: true }, open, settings.initTimeoutMs);
 }
 

@@ -56,6 +56,7 @@ function asCommand(...args: string[]): Start {
     const program = new Program(args, { env: { ...process.env, ...own, ...variables } });
     const isServing = (): boolean => program.output.includes('schema registry on http');
     await until('the registry', 120_000, () => isServing() || program.child.exitCode !== null);
+    if (isServing()) expect(program.output).toContain('waiting for the brokers');
     return isServing();
   };
 }

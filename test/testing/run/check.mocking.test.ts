@@ -343,6 +343,7 @@ it.each<[string, Script, Record<string, unknown>, number, string]>([
   ['a test that waits for a refused record', losesRows(WAITS), FED, 0, 'QUESTION writeNotRetried'],
   ['a consumer that skips bad records', atBadRecord(COMMITTED), BAD, 0, '4 of 4 points in 5 runs'],
   ['a consumer that stops at a bad record', atBadRecord({ ...WAITS, ...FETCHED }), BAD, 1, 'RISK consumerStuck'],
+  ['that consumer, whose record is not its own', atBadRecord({ ...WAITS, ...FETCHED }), BAD, 1, 'the check has inserted a bad record'],
   ['a consumer that loops in a hasty test', atBadRecord({ ...fails, fault: { reach: 'fetched', isLooping: true } }), BAD, 1, 'RISK consumerStuck'],
   ['a stuck consumer whose test also counts records', atBadRecord({ ...WAITS, ...FETCHED }, { ...fails, ...COMMITTED }), BAD, 1, 'RISK consumerStuck'],
   ['a test that counts the bad record', atBadRecord({ ...WAITS, ...COMMITTED }), BAD, 0, 'may only count or reject'],
@@ -364,7 +365,10 @@ it('tries the slow faults only when the postponed points of the others are done'
 
 it('goes straight to the group that a bad record has stopped', async () => {
   const fault = (at: number) => ({ reach: at === 11 ? 'fetched' : 'committed' });
-  const { text, plans } = await judge(atBadRecord({ ...WAITS, fault }), { ...BAD, readers: SIXTEEN });
+  const { text, plans } = await judge(atBadRecord({ ...WAITS, fault }), {
+    ...BAD,
+    readers: SIXTEEN,
+  });
   expect(text).toContain('RISK consumerStuck: client shop in group g11 ');
   expect(plans.map(hitCount)).toEqual([16, 1, 1, 1]);
 });

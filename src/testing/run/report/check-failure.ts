@@ -14,6 +14,8 @@ export type CheckFailure = {
   readonly output: readonly string[] | null;
 };
 
+const INSERTED = "In this run, the check has inserted a bad record in front of a test's record.";
+
 export function explainRun(red: Trial, failing: readonly RunFinding[]): CheckFailure {
   const story = failing.map((it) => storyOf(it, red.traffic)).find((it) => it !== null);
   return {
@@ -31,6 +33,7 @@ export function checkFailureLines(
     lines.map((it) => `  ${printableText(it)}`);
   const ending = `In the failed run, ${failureText(red) ?? 'the command succeeded'}`;
   return [
+    ...(red.inject === 'badRecord' ? [INSERTED] : []),
     ...(record === null ? [] : [`The record: ${recordText(record)}`]),
     ...(timeline.length === 0 ? [] : ['What the broker saw:', ...indented(timeline)]),
     ...(red.faults.length === 0 ? [] : ['The faults of the failed run:', ...faultLines(red)]),
