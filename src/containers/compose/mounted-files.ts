@@ -65,8 +65,7 @@ export class MountedFiles extends MemoryFiles {
     super.remove(path);
   }
 
-  /** Returns whether a mount hides whatever the image has at `path`. */
-  isMounted(path: string): boolean {
+  override isMounted(path: string): boolean {
     return this.findMount(path) !== undefined;
   }
 

@@ -26,6 +26,11 @@ export class MemoryFiles implements ContainerFiles {
     return this.chunksByPath.has(path);
   }
 
+  /** Returns whether a mount hides whatever the image has at the path. */
+  isMounted(_path: string): boolean {
+    return false;
+  }
+
   isWritable(): boolean {
     return true;
   }
@@ -83,6 +88,7 @@ export class MemoryFiles implements ContainerFiles {
           parser.abort(new Error(`the files exceed ${FILES_BYTES_MAX / 2 ** 20} MiB`));
         else {
           this.write(path, Buffer.alloc(0));
+          this.plainPaths.delete(path);
           entry.on('data', (chunk) => this.append(path, chunk));
         }
       });

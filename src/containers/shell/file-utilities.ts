@@ -2,7 +2,9 @@
 import { randomUUID } from 'node:crypto';
 import { basename, dirname, resolve } from 'node:path/posix';
 import { UserError } from '../../base/user-error.ts';
+import { sleep } from '../../platform/timers.ts';
 import { createFile, isDirectory, makeDirectory, openOutput } from './files.ts';
+import { mayMatchImageFile } from './image-files.ts';
 import { pace } from './limits.ts';
 import { type Process, type Program, readFile, reportingErrors, unsupported } from './process.ts';
 import { matchArgs, print } from './utilities.ts';
@@ -10,6 +12,8 @@ import { matchArgs, print } from './utilities.ts';
 type Args = readonly string[];
 
 const PATH_CHARS_MAX = 4096;
+/** The default of Kafka's `connections.max.idle.ms`. */
+const CONNECTION_IDLE_MS = 600_000;
 
 export const FILE_UTILITIES: ReadonlyMap<string, Program> = new Map(
   Object.entries<Program>({
@@ -21,12 +25,7 @@ export const FILE_UTILITIES: ReadonlyMap<string, Program> = new Map(
     ls: list,
     cp: (args, process) => transfer('cp', args, process),
     mv: (args, process) => transfer('mv', args, process),
-    cat: (args, process) => {
-      const { operands } = splitArgs('cat', args, /^$/, 0);
-      return forEach(operands.length === 0 ? ['-'] : operands, process, (name) =>
-        process.out(readFile(name, process)),
-      );
-    },
+    cat,
     touch: (args, process) =>
       forEach(splitArgs('touch', args, /^[am]*$/).operands, process, (name) => {
         if (!isDirectory(resolve(process.directory, name), process)) createFile(name, process);
@@ -84,9 +83,21 @@ async function forEach(
   return status;
 }
 
-/** Of a file's permissions, only that to execute it has an effect, which `test -x` shows. */
+async function cat(args: Args, process: Process): Promise<number> {
+  const { operands } = splitArgs('cat', args, /^$/, 0);
+  if (operands.length === 0 && process.input.isConnection) {
+    // The server closes the idle connection in the end. Only a `timeout` can tell how long that takes.
+    if (process.isCutShort) await sleep(CONNECTION_IDLE_MS, process.signal);
+    return 0;
+  }
+  return forEach(operands.length === 0 ? ['-'] : operands, process, (name) =>
+    process.out(readFile(name, process)),
+  );
+}
+
+/** Only the permission to execute a file has an effect. */
 function chmod(args: Args, { machine: { files }, directory }: Process): number {
-  const [mode = '', ...names] = args.filter((it) => !/^-(?:[Rf]+|-.*)$/.test(it));
+  const [mode = '', ...names] = args.filter((it) => !/^-(?:[Rcfv]+|-.*)$/.test(it));
   const grants = /^\d+$/.test(mode) ? /[1357]\d{0,2}$/.test(mode) : /[+=]\w*x/.test(mode);
   for (const path of names.map((it) => resolve(directory, it))) {
     const inside = args.includes('-R') ? files.paths.filter((it) => it.startsWith(`${path}/`)) : [];
@@ -160,7 +171,8 @@ function list(args: Args, process: Process): number {
   const names = files.paths
     .filter((it) => it.startsWith(prefix))
     .map((it) => it.slice(prefix.length).split('/')[0]!);
-  if (operands.length > 1 || operands[0] === '' || names.length === 0)
+  const isKnown = names.length > 0 && !mayMatchImageFile(operands[0] ?? '', () => true, process);
+  if (operands.length > 1 || operands[0] === '' || !isKnown)
     throw unsupported(['ls', ...args].join(' '));
   return print([...new Set(names)].filter((it) => !it.startsWith('.')).sort(), process);
 }

@@ -1,7 +1,15 @@
 /** Opens the container's files for commands. A directory is known by the files in it, or by an entry named `.`. */
 import { resolve } from 'node:path/posix';
 import { UserError } from '../../base/user-error.ts';
-import { inputOf, type Output, type Process, readFile, unsupported } from './process.ts';
+import {
+  checkPosition,
+  type Input,
+  inputOf,
+  type Output,
+  type Process,
+  readFile,
+  unsupported,
+} from './process.ts';
 
 /** The directories that every image has. */
 const STANDARD_DIRECTORY = /^\/(?:tmp|etc|usr|var|opt|home)?$/;
@@ -55,20 +63,30 @@ function overwritten(old: Buffer, offset: number, bytes: Buffer): Buffer {
 }
 
 /** The stream also delivers what is written to the file after it was opened. */
-export function openInput(name: string, process: Process): Process['input'] {
-  if (name === '/dev/stdin') return process.input;
+export function openInput(name: string, process: Process): Input {
+  if (name === '/dev/stdin') return process.input.file?.reopen() ?? process.input;
   const { files } = process.machine;
   const path = resolve(process.directory, name);
   let content = readFile(path, process);
-  let read = inputOf(content);
+  // `<(…)` is a pipe.
+  if (path.startsWith('/dev/fd/')) return inputOf(content);
   let offset = 0;
-  return (amount) => {
-    if ((files.sizeOf(path) ?? content.length) !== content.length) {
-      content = files.read(path);
-      read = inputOf(content.subarray(offset));
-    }
-    const taken = read(amount);
+  const read = (amount?: 'line'): Buffer => {
+    checkPosition(input);
+    if ((files.sizeOf(path) ?? content.length) !== content.length) content = files.read(path);
+    const taken = content.subarray(
+      offset,
+      (amount && content.indexOf('\n', offset) + 1) || undefined,
+    );
     offset += taken.length;
     return taken;
   };
+  const file = {
+    seekBack: (byteCount: number) => {
+      offset -= byteCount;
+    },
+    reopen: () => openInput(path, process),
+  };
+  const input: Input = Object.assign(read, { file });
+  return input;
 }

@@ -7,6 +7,17 @@ import type { Endpoint, KafkaAccess, Machine, Startup } from './machine.ts';
 
 export type Output = (data: Buffer | string) => void;
 
+export type Input = {
+  /** Reads what is left, or only the next line. */
+  (amount?: 'line'): Buffer;
+  /** Set for a regular file, which a program can reposition, or open again through `/dev/stdin`. */
+  readonly file?: { seekBack(byteCount: number): void; reopen(): Input };
+  /** Set for a connection to a server, which sends nothing before it has a request. */
+  readonly isConnection?: boolean;
+  /** The program that has left an unknown part unread. A further read is refused. */
+  abandonedBy?: string;
+};
+
 export type Process = {
   readonly machine: Machine;
   readonly startup: Startup | null;
@@ -14,8 +25,7 @@ export type Process = {
   readonly directory: string;
   /** The exported variables. */
   readonly environment: ReadonlyMap<string, string>;
-  /** Reads what is left of the standard input, or only its next line. */
-  readonly input: (amount?: 'line') => Buffer;
+  readonly input: Input;
   readonly out: Output;
   readonly err: Output;
   /** The number of scripts that enclose this command. */
@@ -63,13 +73,20 @@ export async function reportingErrors(
   }
 }
 
-export function inputOf(data: Buffer | string): Process['input'] {
+export function inputOf(data: Buffer | string): Input {
   let unread = Buffer.from(data);
-  return (amount) => {
+  const input: Input = (amount) => {
+    checkPosition(input);
     const taken = unread.subarray(0, (amount && unread.indexOf('\n') + 1) || undefined);
     unread = unread.subarray(taken.length);
     return taken;
   };
+  return input;
+}
+
+export function checkPosition({ abandonedBy }: Input): void {
+  if (abandonedBy !== undefined)
+    throw new NeedsDockerError(`it reads the rest of an input that \`${abandonedBy}\` has begun`);
 }
 
 export function unsupported(what: string): NeedsDockerError {
@@ -79,7 +96,8 @@ export function unsupported(what: string): NeedsDockerError {
 /** Reads a file of the container. The libraries look for listening ports in `/proc/net/tcp*`. */
 export function readFile(path: string, { machine, directory, input }: Process): Buffer {
   if (path === '/dev/null' || path === '/proc/net/tcp6') return Buffer.alloc(0);
-  if (path === '/dev/stdin' || path === '-') return input();
+  if (path === '-') return input();
+  if (path === '/dev/stdin') return (input.file?.reopen() ?? input)();
   if (!/^\/proc\/net\/tcp\*?$/.test(path)) return machine.files.read(resolve(directory, path));
   const hex = (port: number): string => port.toString(16).toUpperCase().padStart(4, '0');
   const rows = machine.openPorts().map((it, at) => `${at}: 00000000:${hex(it)} 00000000:0000 0A\n`);

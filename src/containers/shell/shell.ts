@@ -6,6 +6,7 @@
 import { basename, resolve } from 'node:path/posix';
 import { storedText } from '../../base/text/decode-text.ts';
 import { FILE_UTILITIES } from './file-utilities.ts';
+import { mayReplaceImageProgram } from './image-files.ts';
 import { findImageProgram, IMAGE_SCRIPTS } from './image-programs.ts';
 import { takeOptions } from './language/builtins.ts';
 import { isCommand, type Programs, runCommand } from './language/commands.ts';
@@ -19,6 +20,7 @@ import { FILTERS } from './text/filters.ts';
 import { UTILITIES } from './utilities.ts';
 import { WRAPPERS } from './wrappers.ts';
 
+const EXIT_CODE_NOT_EXECUTABLE = 126;
 const SHELL = /^(?:ba|d?a)?sh$/;
 const PROGRAMS: ReadonlyMap<string, Program> = new Map([
   ...UTILITIES,
@@ -55,6 +57,10 @@ function execute(words: readonly string[], process: Process): Promise<number> {
     const path = name.includes('/') ? name : `/usr/local/bin/${name}`;
     const script = findScript(path, process);
     if (script !== null) {
+      if (!isExecutable(path, process)) {
+        process.err(`${name}: Permission denied\n`);
+        return EXIT_CODE_NOT_EXECUTABLE;
+      }
       const [shell, ...flags] = interpreterOf(script);
       return runShell(shell, [...flags, path, ...args], process);
     }
@@ -63,6 +69,13 @@ function execute(words: readonly string[], process: Process): Promise<number> {
     process.startup?.onStep({ kind: 'command', words });
     return program(args, process);
   });
+}
+
+function isExecutable(name: string, { machine, directory }: Process): boolean {
+  const path = resolve(directory, name);
+  return (
+    !machine.files.plainPaths.has(path) || IMAGE_SCRIPTS.has(path) || mayReplaceImageProgram(path)
+  );
 }
 
 function findProgram(name: string, process: Process): Program | undefined {
@@ -91,7 +104,7 @@ async function runShell(
   process: Process,
 ): Promise<number> {
   // Under any other name, a shell follows POSIX and keeps `set -e` in a command substitution.
-  const options = new Set(basename(program) === 'bash' ? [] : ['inherit_errexit']);
+  const options = new Set(basename(program) === 'bash' ? [] : ['posix', 'inherit_errexit']);
   const args = takeOptions(words, options, ['c', 'l']);
   const [first] = args;
   if (first === undefined && options.has('c')) throw unsupported(`${program} -c`);

@@ -19,6 +19,7 @@ async function interpret(script: string) {
     machine: {
       files: new MemoryFiles(),
       user: '',
+      resolve: () => ({ kind: 'kafka', port: 9092 }),
       image: { name: '' },
       tools: { kafkaToolNames: [] },
     } as unknown as Machine,
@@ -96,12 +97,33 @@ it.each([
 });
 
 it.each([
+  [': >/etc/kafka/a.jks; echo /etc/kafka/*.jks /tmp/* x=[a]', '/etc/kafka/a.jks /tmp/* x=[a]\n'],
+  ['f=/etc/confluent/docker/ensure; echo echo ran >$f; $f', 'ran\n'],
+])("the image's own files do not get in the way of %s", async (script, stdout) => {
+  expect(await interpret(script)).toEqual({ status: 0, stdout });
+});
+
+it('cat waits on a port that is open until a timeout ends it', async () => {
+  const script = 'cat </dev/tcp/kafka/9092; echo $?; timeout 0.01 cat </dev/tcp/kafka/9092';
+  expect(await interpret(script)).toEqual({ status: 124, stdout: '0\n' });
+});
+
+it.each([
   ['f() { f; }; f', 'nests more than'],
   ['echo {1..999999999}', 'counts more than'],
   ['a=x; while true; do a=$a$a; done', 'too large'],
   ['trap "echo step" DEBUG', '`trap DEBUG`'],
   ['command -v python3 || echo skipped', '`command -v python3`'],
   ['echo $((1 / 0))', '`$((1 / 0))`'],
+  ['seq 5000 | { head -1; cat; }', 'an input that `head` has begun'],
+  ['seq 5000 >f; { grep -q 1; cat; } <f', 'an input that `grep` has begun'],
+  ['for f in /opt/kafka/bin/*.sh; do echo $f; done', '`/opt/kafka/bin/*.sh`'],
+  [': >/etc/kafka/a.properties; cat /etc/kafka/*.properties', '`/etc/kafka/*.properties`'],
+  [': >/etc/kafka/a.properties; ls /etc/kafka', '`ls /etc/kafka`'],
+  ["echo \"${u:-$'\\''}\"", '`${u:-'],
+  ['set -e; readonly a=1; a=2', 'readonly variable a'],
+  ["echo aa | LANG=C grep 'a\\B*'", '`a\\B*`'],
+  ["read a b <<< 'x \\  \\ '", 'escaped blanks'],
   ['sed -n 1l', '`sed 1l`'],
   ["jq 'map(.a)'", '`jq map(.a)`'],
 ])('the interpreter refuses %s', async (script, reason) => {

@@ -46,7 +46,8 @@ it.each([
   [`echo € | sed 's/a*/-/g'`, 'between the bytes of a character'],
   [`echo .a | grep -w -e '^.' -e '^'`, '`grep -w -e ^. -e ^`'],
   [`echo '{"a' | grep -oE '{"a'`, '`grep -oE {"a`'],
-  [String.raw`echo a | sed -E 's/(\b.)+//'`, String.raw`(\b.)+`],
+  [String.raw`echo abc | sed -E 's/(\b.)+//'`, 'repeats an anchor or a word boundary'],
+  [String.raw`echo ' aa' | grep -E '(\<a)+'`, String.raw`(\<a)+`],
 ])('the interpreter refuses the costly or inexact script %#', async (script, reason) => {
   expect(await interpret(script, INTERPRETER)).toEqual({
     refusal: expect.stringContaining(reason),

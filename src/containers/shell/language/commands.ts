@@ -3,7 +3,15 @@ import type * as Bash from 'unbash';
 import { type Process, reportingErrors, unsupported } from '../process.ts';
 import { print } from '../utilities.ts';
 import { BUILTINS } from './builtins.ts';
-import { nested, parseScript, run, runScript, scopeOf, withRedirections } from './control-flow.ts';
+import {
+  nested,
+  parseScript,
+  run,
+  runScript,
+  scopeOf,
+  survivesReadonly,
+  withRedirections,
+} from './control-flow.ts';
 import { DECLARATIONS, expandDeclared, runAssignment, runDeclaration } from './declarations.ts';
 import {
   type Context,
@@ -13,8 +21,8 @@ import {
   restore,
   type ShellState,
 } from './shell-state.ts';
-import { exportedVariables, update } from './variables.ts';
-import { expandFields } from './words.ts';
+import { exportedVariables, itemsOf, ReadonlyError, update } from './variables.ts';
+import { expandFields, type Scope } from './words.ts';
 
 type Args = readonly string[];
 
@@ -79,11 +87,20 @@ export async function runCommand(
   const scope = scopeOf(context, (it) => (substitutionStatus = it));
   const given = node.name === undefined ? [] : [node.name, ...node.args];
   const isDeclaration = DECLARATIONS.includes(node.name?.text ?? '');
-  const declared = isDeclaration ? await expandDeclared(node.args, scope) : null;
+  const declared = isDeclaration
+    ? await expandDeclared(node.args, { ...scope, isDeclaration })
+    : null;
   const words = declared ? [node.name!.text] : await expandFields(given.map(wordOf), scope);
   const assignments = node.prefix.filter((it) => it.type === 'Assignment');
   const outer: Hidden = new Map(assignments.map(({ name }) => [name, shell.variables.get(name)]));
-  for (const each of assignments) await runAssignment(each, scope);
+  for (const each of assignments) {
+    if (await tryAssignment(each, scope)) continue;
+    outer.delete(each.name);
+    if (words.length > 0) continue;
+    shell.jump = 'discard';
+    shell.status = 1;
+    return shell.status;
+  }
   // Without a command, the assignments stay. Otherwise they are temporary, and its redirections do not see them.
   const assigned = words.length === 0 ? new Map() : takeTemporaries(outer, shell);
   const work = async (): Promise<number> => {
@@ -100,7 +117,24 @@ export async function runCommand(
   };
   const keeps = (): boolean =>
     (words.length === 1 && words[0] === 'exec') || (shell.jump === 'exit' && !shell.unwindsAtExit);
-  return (await withRedirections(node.redirects, scope, work, keeps)) ?? 1;
+  const status = await withRedirections(node.redirects, scope, work, keeps);
+  // `$_` is the last argument. Where Bash has other rules, it stays unknown.
+  if (status === null || isDeclaration) shell.variables.delete('_');
+  else shell.variables.set('_', { items: itemsOf([words.at(-1) ?? '']) });
+  return status ?? 1;
+}
+
+/** Returns false if the variable is readonly. */
+async function tryAssignment(node: Bash.Assignment, scope: Scope): Promise<boolean> {
+  const isReadonly = scope.shell.variables.get(node.name)?.isReadonly;
+  try {
+    await runAssignment(node, scope);
+    return true;
+  } catch (error) {
+    if (!(error instanceof ReadonlyError && isReadonly && survivesReadonly(scope))) throw error;
+    scope.err(`${node.name}: readonly variable\n`);
+    return false;
+  }
 }
 
 /** Restores the `outer` variables, and returns the ones that have replaced them. */

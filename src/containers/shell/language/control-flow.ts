@@ -30,6 +30,8 @@ import {
 } from './words.ts';
 
 type Node = Bash.PipelineNode | Bash.AndOr | Bash.CompoundList;
+/** The script of a command substitution has no text of its own. */
+type Script = Bash.ParsedScript & { readonly text?: string };
 type Work = (context: Context) => Promise<number>;
 
 const DEPTH_MAX = 32;
@@ -42,16 +44,26 @@ const CHUNK_BYTES = 128;
 let runningJobCount = 0;
 let lastJobId = 0;
 
-export function parseScript(text: string): Bash.ParsedScript {
+export function parseScript(text: string): Script {
   if (text.length > SCRIPT_CHARS_MAX)
     throw new NeedsDockerError(`its script exceeds ${SCRIPT_CHARS_MAX / 2 ** 20} MiB`);
-  return parse(text);
+  return Object.assign(parse(text), { text });
 }
 
-export async function runScript(script: Bash.ParsedScript, context: Context): Promise<number> {
+export async function runScript(script: Script, context: Context): Promise<number> {
   const [error] = script.errors ?? [];
   if (error !== undefined) throw new NeedsDockerError(`its script is invalid (${error.message})`);
-  return runList(script.commands, nested(context));
+  const { commands, text = '' } = script;
+  const { shell } = context;
+  const inner = nested(context);
+  for (const [at, statement] of commands.entries()) {
+    await runList([statement], inner);
+    if (shell.jump !== 'discard' || shell.isSubshell) continue;
+    const next = commands[at + 1];
+    if (next === undefined || /(?<!\\)\n/.test(text.slice(statement.end, next.pos)))
+      shell.jump = null;
+  }
+  return commands.length === 0 ? 0 : shell.status;
 }
 
 export function nested(context: Context): Context {
@@ -78,6 +90,7 @@ async function runTrap(event: 'EXIT' | 'ERR', context: Context): Promise<void> {
   shell.trapStatus = status;
   shell.isInErrorTrap ||= event === 'ERR';
   await runScript(parseScript(command), { ...context, isTested: false, isInExitTrap });
+  shell.variables.delete('_');
   if (event === 'ERR' && !isExiting(shell)) shell.isInErrorTrap = false;
   if (shell.jump === null) shell.status = status;
 }
@@ -136,6 +149,11 @@ export async function run(node: Node, context: Context, checks: boolean = true):
 /** Runs a job or a part of a pipeline. A simple command or a subshell is then the process itself, so it fires no trap. */
 function runForked(node: Node, context: Context): Promise<number> {
   return run(node, context, node.type !== 'Command' && node.type !== 'Subshell');
+}
+
+/** Returns whether the shell goes on after an assignment to a readonly variable, and no trap learns of it. */
+export function survivesReadonly({ shell: { options, traps }, isInExitTrap }: Context): boolean {
+  return !(options.has('posix') || options.has('errexit') || traps.has('ERR') || isInExitTrap);
 }
 
 function exitsOnError({ shell, ignoresErrexit }: Context): boolean {
@@ -291,6 +309,14 @@ async function runFor(node: Bash.For, context: Context): Promise<number> {
   const { shell } = context;
   if (!NAME.test(name.text)) throw unsupported(`for ${name.text}`);
   const values = wordlist ? await expandFields(wordlist, scopeOf(context)) : shell.args.slice(1);
+  if (
+    values.length > 0 &&
+    shell.variables.get(name.value)?.isReadonly &&
+    survivesReadonly(context)
+  ) {
+    context.err(`${name.value}: readonly variable\n`);
+    return 1;
+  }
   return runLoop(node, context, async (round) => {
     if (round < values.length) assign(shell, name.value, values[round]!);
     return round < values.length;
@@ -420,6 +446,7 @@ async function capture(
 export function scopeOf(context: Context, onStatus: (status: number) => void = () => {}): Scope {
   return {
     ...context,
+    isDeclaration: false,
     substitute: async (script, kind) => {
       const { output, status } = await capture(context, (inner) => {
         const { options } = inner.shell;

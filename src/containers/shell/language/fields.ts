@@ -1,6 +1,8 @@
 /** The last steps of an expansion: field splitting at `IFS`, and pathname expansion over the container's files. */
 import { resolve } from 'node:path/posix';
+import { mayMatchImageFile } from '../image-files.ts';
 import { checkSize, pace } from '../limits.ts';
+import { unsupported } from '../process.ts';
 import { Glob, hasWildcard, PATTERN_CHARS_MAX } from './glob.ts';
 import type { Context } from './shell-state.ts';
 import { DEFAULT_IFS, lookUp } from './variables.ts';
@@ -40,7 +42,9 @@ export function ifsOf({ shell }: Context): string {
 /** Returns the arguments that the pieces of one word stand for. */
 export async function fieldsOf(pieces: readonly Piece[], context: Context): Promise<string[]> {
   const fields: string[] = [];
-  for (const field of split(pieces, ifsOf(context))) {
+  const ifs = ifsOf(context);
+  const isSplit = pieces.some((it) => it.kind === 'expanded');
+  for (const field of split(isSplit ? pieces.flatMap((it) => protect(it, ifs)) : pieces, ifs)) {
     // A long document in an unquoted variable often has brackets. It matches no file.
     const mayBeGlob =
       textOf(field).length <= PATTERN_CHARS_MAX / 2 &&
@@ -53,6 +57,15 @@ export async function fieldsOf(pieces: readonly Piece[], context: Context): Prom
     checkSize(0, fields.length);
   }
   return fields;
+}
+
+/** In a word that it splits, Bash quotes the literal characters of `IFS`, which then have no meaning in a glob. */
+function protect(piece: Piece, ifs: string): Piece[] {
+  if (piece.kind !== 'literal') return [piece];
+  return (piece.text.match(/[-*?[\]!^:]|[^-*?[\]!^:]+/g) ?? []).map((text) => ({
+    kind: text.length === 1 && ifs.includes(text) ? 'quoted' : 'literal',
+    text,
+  }));
 }
 
 /** Blanks of `IFS` only end a field. Any other character of it also ends an empty one, and absorbs the blanks around it. */
@@ -95,7 +108,20 @@ export function isBlank(character: string): boolean {
   return /^[ \t-\r]$/.test(character);
 }
 
-async function findPaths(pattern: string, { machine, directory, signal }: Context) {
+/** Refuses a pattern that would also find files of the real image. */
+function checkDirectory(components: readonly string[], context: Context): void {
+  let directory = '';
+  for (const component of components) {
+    const glob = new Glob(component);
+    if (glob.literal !== null) directory += `${glob.literal}/`;
+    else if (mayMatchImageFile(directory, (it) => glob.matches(it), context))
+      throw unsupported(components.join('/'));
+    else return;
+  }
+}
+
+async function findPaths(pattern: string, context: Context): Promise<string[]> {
+  const { machine, directory, signal } = context;
   const { paths } = machine.files;
   const namesIn = (prefix: string): Set<string> => {
     const root = resolve(directory, prefix).replace(/\/?$/, '/');
@@ -103,6 +129,7 @@ async function findPaths(pattern: string, { machine, directory, signal }: Contex
     return new Set(inside.map((it) => it.slice(root.length).split('/', 1)[0]!));
   };
   const components = pattern.split('/');
+  checkDirectory(components, context);
   let found = [''];
   for (const [at, component] of components.entries()) {
     const isLast = at === components.length - 1;

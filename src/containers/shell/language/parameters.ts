@@ -15,6 +15,7 @@ export type Operands = {
   readonly context: Context;
   /** Whether the parameter is in double quotes. */
   readonly isQuoted: boolean;
+  readonly isDeclaration: boolean;
   /** The text of the here-document that the parameter is in. */
   readonly document: string | undefined;
   expand(word: Bash.Word, isQuoted: boolean): Promise<Piece[]>;
@@ -120,6 +121,8 @@ function separatorOf({ name, list }: Target, part: Parameter, operands: Operands
     const isSplitAgain = first !== '' && /\$\{?@|\[@\]/.test(operands.document);
     return list === '*' && /Case|Replace/.test(type) && !isSplitAgain ? first : ' ';
   }
+  const isSpaced = type === 'Remove' || (name === list && type !== 'CaseModification');
+  if (list === '*' && operands.isDeclaration && !operands.isQuoted && isSpaced) return first || ' ';
   if (list === '*') return first;
   return ((type === 'Remove' || (operands.isQuoted && type !== 'Default')) && first) || ' ';
 }

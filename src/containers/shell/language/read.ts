@@ -74,5 +74,7 @@ function splitInto(count: number, pieces: readonly Piece[], ifs: string): string
   if (position === mask.length) return [...values, last];
   let end = mask.length;
   while (end > start && isBlank(line[end - 1]!) && ifs.includes(line[end - 1]!)) end--;
+  // Bash leaves a control character of its own in place of such a value.
+  if (end === start) throw unsupported('read of escaped blanks at the end of a line');
   return [...values, line.slice(start, end)];
 }

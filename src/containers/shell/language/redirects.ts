@@ -8,13 +8,21 @@ import { expandDocument, expandFields, expandText, type Scope } from './words.ts
 
 /** A probe may write a line break to a port. Nothing is sent or received. */
 const PROBE: Stream = {
-  read: () => {
-    throw unsupported('< /dev/tcp');
-  },
+  read: refuseData,
   write: (data) => {
     if (data.toString().trim() !== '') throw unsupported('> /dev/tcp');
   },
 };
+
+/** A connection that is only read. `cat` can wait on it. */
+const SILENT_PROBE: Stream = {
+  ...PROBE,
+  read: Object.assign(() => refuseData(), { isConnection: true }),
+};
+
+function refuseData(): never {
+  throw unsupported('< /dev/tcp');
+}
 
 /** Adds the streams that it replaces to `saved`. Throws a `UserError` if a file cannot be opened. */
 export async function redirect(
@@ -62,7 +70,7 @@ async function open(node: Bash.Redirection, target: string, scope: Scope): Promi
   const process = refreshed(scope);
   const [, host, port = ''] = /^\/dev\/tcp\/(.+)\/(\d+)$/.exec(target) ?? [];
   if (host !== undefined) {
-    if (isListening(host, port, process)) return PROBE;
+    if (isListening(host, port, process)) return operator === '<' ? SILENT_PROBE : PROBE;
     throw new UserError(`${target}: Connection refused`);
   }
   if (operator === '<>' || /^\/dev\/(?:udp\/|fd\/[3-9]$)/.test(target))

@@ -61,8 +61,12 @@ export type ShellState = {
   trapStatus: number;
   isInErrorTrap: boolean;
   lastJobId: number | undefined;
-  /** Set from such a command until the loop's body, the function or the shell has ended. `errexit` is the exit of `set -e`. */
-  jump: 'break' | 'continue' | 'return' | 'exit' | 'errexit' | null;
+  /**
+   * Set from such a command until the loop's body, the function or the shell has ended. `errexit` is the exit of `set -e`.
+   * `discard` follows an assignment to a readonly variable, and ends the script's current line, or a whole subshell.
+   */
+  jump: 'break' | 'continue' | 'return' | 'exit' | 'errexit' | 'discard' | null;
+  readonly isSubshell: boolean;
   /** `bash -c` undoes its redirections before the `EXIT` trap, unless it exits in a function. Other shells do not. */
   unwindsAtExit: boolean;
   /** The number of loops that `break` or `continue` has yet to reach. */
@@ -110,6 +114,7 @@ export function newShell(
     isInErrorTrap: false,
     lastJobId: undefined,
     jump: null,
+    isSubshell: false,
     unwindsAtExit: false,
     jumpLevels: 0,
   };
@@ -125,6 +130,7 @@ export function subshell(context: Context): Context {
     streams: new Map(streams),
     calls: calls.map(({ name, hidden }) => ({ name, hidden: new Map(hidden) })),
     jobs: new Map(),
+    isSubshell: true,
     unwindsAtExit: false,
   };
   return { ...context, shell: { ...context.shell, ...copies } };

@@ -110,9 +110,12 @@ export function unsetError(name: string): NeedsDockerError {
   return new NeedsDockerError(`$${name} is not set`);
 }
 
+/** Ends the script, unless the caller knows how Bash goes on. */
+export class ReadonlyError extends NeedsDockerError {}
+
 function store(shell: ShellState, name: string, change: Partial<Variable>): void {
   if (shell.variables.get(name)?.isReadonly)
-    throw new NeedsDockerError(`it assigns to the readonly variable ${name}`);
+    throw new ReadonlyError(`it assigns to the readonly variable ${name}`);
   update(shell, name, change);
 }
 

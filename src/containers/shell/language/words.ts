@@ -18,6 +18,8 @@ export type Scope = Context & {
   substitute(script: Bash.ParsedScript, kind: 'command' | 'process'): Promise<Buffer>;
   /** The text of the here-document that is being expanded. */
   readonly document?: string;
+  /** True for the arguments of `export` and its kin. */
+  readonly isDeclaration?: boolean;
 };
 
 type Word = Pick<Bash.Word, 'parts' | 'text' | 'value'>;
@@ -216,9 +218,20 @@ function requoted(part: Part, isInDocument: boolean): Part[] {
   return [{ type: 'Literal', text, value: text.replace(/\\(?:\n|([$`"\\}]))/g, '$1') }];
 }
 
+/** Bash decodes `$'…'` in `"${NAME:-word}"` before it looks for the closing brace, so a decoded quote can hide that. */
+function leavesQuoteOpen({ operation }: Parameter): boolean {
+  if (operation?.type !== 'Default') return false;
+  const decoded = partsOf(operation.operand).map((it) =>
+    it.type === 'AnsiCQuoted' ? it.value : '',
+  );
+  return decoded.join('').split("'").length % 2 === 0;
+}
+
 function expandVariable(part: Parameter, isQuoted: boolean, scope: Scope): Promise<Piece[]> {
-  const { document } = scope;
+  const { document, isDeclaration = false } = scope;
+  if (isQuoted && document === undefined && leavesQuoteOpen(part)) throw unsupported(part.text);
   return expandParameter(part, {
+    isDeclaration,
     context: scope,
     isQuoted,
     document,

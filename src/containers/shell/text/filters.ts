@@ -88,8 +88,11 @@ function* wc(call: Call): Work<number> {
 
 function* head(call: Call): Work<number> {
   const { sign, count, path } = lineCountOf(call);
+  if (count === 0 && sign !== '-' && (path ?? '-') === '-') return 0;
   const data = call.read(path, 1);
   const end = sign === '-' ? yield* startOfLast(data, count) : (yield* skipLines(data, count)).end;
+  // To omit the last lines of a pipe, `head` reads all of it.
+  if (sign !== '-' || call.process.input.file) call.stopReading(path, data, end, true);
   yield* call.copy(data.subarray(0, end));
   return 0;
 }

@@ -46,14 +46,17 @@ export function* grep(call: Call, args: readonly string[] = call.args): Work<num
     : null;
   const isOdd = showsParts && !isInverted && hasOddParts(sources, options);
   let count = 0;
-  for (const { bytes, ending } of linesOf(data)) {
+  for (const { bytes, ending, end } of linesOf(data)) {
     // In binary data, a NUL ends a line too.
     for (const part of (ending ? bytes : bytes.replace(/\0$/, '')).split('\0')) {
       const line = decode(part);
       const isMatch = yield* pattern.test(line);
       if (bare !== null && (yield* hasOddEmptyWord(bare, line, isMatch))) call.refuse();
       if (isMatch === isInverted) continue;
-      if (isQuiet) return 0;
+      if (isQuiet) {
+        call.stopReading(path, data, end, false);
+        return 0;
+      }
       count++;
       if (isCounting) continue;
       if (isBinary) throw binaryOutput();

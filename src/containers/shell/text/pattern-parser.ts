@@ -66,8 +66,12 @@ function boundary(holds: (followsWord: boolean, precedesWord: boolean) => boolea
   return assertion((before, after) => holds(isWord(before), isWord(after)));
 }
 
+export function isAnchor(node: Node): boolean {
+  return node === AT_START || node === AT_END;
+}
+
 function replaceWordBoundaries(node: Node, replacement: Node): Node {
-  if (node.type === 'assertion') return node === AT_START || node === AT_END ? node : replacement;
+  if (node.type === 'assertion') return isAnchor(node) ? node : replacement;
   if ('body' in node) return { ...node, body: replaceWordBoundaries(node.body, replacement) };
   if (!('items' in node)) return node;
   return { ...node, items: node.items.map((it) => replaceWordBoundaries(it, replacement)) };
@@ -82,6 +86,7 @@ class Parser {
   private readonly source: string;
   private readonly syntax: Syntax;
   private readonly isBasic: boolean;
+  private readonly hasWordEdge: boolean;
   private at: number = 0;
   private depth: number = 0;
   private groupCount: number = 0;
@@ -92,6 +97,7 @@ class Parser {
     this.source = source;
     this.syntax = syntax;
     this.isBasic = syntax.kind === 'basic';
+    this.hasWordEdge = /\\[<>]/.test(source);
   }
 
   parse(): ParsedPattern {
@@ -120,6 +126,10 @@ class Parser {
     const items: Node[] = [];
     while (this.at < this.source.length && !this.sees('|') && !(this.depth > 0 && this.sees(')'))) {
       const atom = this.atom(items.length === 0);
+      // One of the two matchers of `grep` repeats a word boundary, and the other takes the operator for a character.
+      const isBoundary = atom.type === 'assertion' && !isAnchor(atom);
+      if (isBoundary && this.syntax.program === 'grep' && [...'*+?'].some((it) => this.sees(it)))
+        this.refuse();
       items.push(atom.type === 'assertion' ? atom : this.repeated(atom));
     }
     return { type: 'sequence', items };
@@ -169,8 +179,8 @@ class Parser {
         if (this.sees('*') || this.sees('{')) this.fail('invalid preceding regular expression');
       const bounds = this.bounds();
       if (bounds === null) return body;
-      // The C library loses or invents matches once a search reaches a repeated word boundary.
-      if (bounds[1] > 1)
+      // With `\<` or `\>`, the C library loses matches once a search reaches a repeated word boundary.
+      if (bounds[1] > 1 && this.hasWordEdge)
         body = replaceWordBoundaries(
           body,
           assertion(() => this.refuse()),

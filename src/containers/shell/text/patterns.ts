@@ -5,9 +5,10 @@
  * `re2js` has neither back-references nor GNU's word boundaries, `BoundedMatcher` finds neither groups nor the longest
  * match, and neither can yield to the event loop.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { NeedsDockerError } from '../../errors.ts';
 import { isInvalid } from './charset.ts';
-import type { Assertion, Node, ParsedPattern } from './pattern-parser.ts';
+import { type Assertion, isAnchor, type Node, type ParsedPattern } from './pattern-parser.ts';
 import type { Work } from './tool.ts';
 
 export type Match = {
@@ -17,12 +18,16 @@ export type Match = {
   readonly groups: readonly string[];
 };
 
+/** The kinds of assertion that can be in a copy of a repeat's body. */
+type Copied = 'anchor' | 'boundary';
+type Wanted = 'longest' | 'any';
+
 /** A branch continues with the next instruction, and with `target` when it backtracks. */
 type Jump = { readonly op: 'branch' | 'jump'; target: number; readonly id: number };
 type Instruction =
   | Jump
   | { readonly op: 'character'; readonly accepts: (code: number) => boolean }
-  | { readonly op: 'assertion'; readonly holds: Assertion }
+  | { readonly op: 'assertion'; readonly holds: Assertion; readonly copyOf: Copied | null }
   | { readonly op: 'save'; readonly register: number }
   | {
       readonly op: 'reference';
@@ -42,7 +47,10 @@ export class Pattern {
   readonly groupCount: number;
   branchCount: number = 0;
   hasReferences: boolean = false;
+  hasCopiedAssertions: boolean = false;
   private nodeCount: number = 0;
+  /** True in a copy of a repeat's body. */
+  private isInCopy: boolean = false;
 
   constructor({ root, groupCount }: ParsedPattern) {
     this.groupCount = groupCount;
@@ -57,8 +65,11 @@ export class Pattern {
     if (++this.nodeCount > NODES_MAX) throw tooComplex();
     const { code } = this;
     if (node.type === 'character') code.push({ op: 'character', accepts: cached(node.accepts) });
-    else if (node.type === 'assertion') code.push({ op: 'assertion', holds: node.holds });
-    else if (node.type === 'repeat') this.emitRepeat(node.body, node.min, node.max);
+    else if (node.type === 'assertion') {
+      const kind = isAnchor(node) ? 'anchor' : 'boundary';
+      code.push({ op: 'assertion', holds: node.holds, copyOf: this.isInCopy ? kind : null });
+      this.hasCopiedAssertions ||= this.isInCopy;
+    } else if (node.type === 'repeat') this.emitRepeat(node.body, node.min, node.max);
     else if (node.type === 'group') {
       code.push({ op: 'save', register: 2 * node.index });
       this.emit(node.body);
@@ -83,13 +94,21 @@ export class Pattern {
   }
 
   private emitRepeat(body: Node, min: number, max: number): void {
-    for (let count = 0; count < min; count++) this.emit(body);
+    const { isInCopy } = this;
+    // In `{0,N}`, a match may begin with any of the copies.
+    this.isInCopy ||= min === 0 && max > 1 && max < Infinity;
+    const emitBody = (): void => {
+      this.emit(body);
+      this.isInCopy = true;
+    };
+    for (let count = 0; count < min; count++) emitBody();
     const start = this.code.length;
     const exits = Array.from({ length: max === Infinity ? 1 : max - min }, () => {
       const exit = this.emitJump('branch');
-      this.emit(body);
+      emitBody();
       return exit;
     });
+    this.isInCopy = isInCopy;
     if (max === Infinity) this.emitJump('jump').target = start;
     for (const exit of exits) exit.target = this.code.length;
   }
@@ -101,8 +120,33 @@ export class Pattern {
   }
 }
 
-/** Finds the matches in one text, from left to right and without overlap. */
+/**
+ * Finds the matches in one text, from left to right and without overlap. The C library copies the body of `+` and of an
+ * interval, and may ignore the assertions in the copies. A search is refused if that would change its result.
+ */
 export class Search {
+  private readonly strict: Matcher;
+  private readonly lax: Matcher | null;
+
+  constructor(pattern: Pattern, text: string) {
+    this.strict = new Matcher(pattern, text);
+    this.lax = pattern.hasCopiedAssertions ? new Matcher(pattern, text) : null;
+  }
+
+  /** Returns the next match. `any` does not look for the longest, and must be the last call. */
+  *next(wanted: Wanted = 'longest'): Work<Match | null> {
+    const match = yield* this.strict.next(wanted, []);
+    if (this.lax === null || (wanted === 'any' && match !== null)) return match;
+    // Whether a line matches at all is decided by another matcher, which respects anchors.
+    const ignored: Copied[] = wanted === 'any' ? ['boundary'] : ['boundary', 'anchor'];
+    if (isDeepStrictEqual(match, yield* this.lax.next(wanted, ignored))) return match;
+    throw new NeedsDockerError(
+      "it uses a regular expression that repeats an anchor or a word boundary, on which GNU's programs have a bug",
+    );
+  }
+}
+
+class Matcher {
   private readonly pattern: Pattern;
   private readonly text: string;
   private readonly registers: number[];
@@ -123,8 +167,7 @@ export class Search {
     this.visited = new Uint8Array(this.rowBytes * (text.length + 1));
   }
 
-  /** Returns the next match. `any` does not look for the longest, and must be the last call. */
-  *next(wanted: 'longest' | 'any' = 'longest'): Work<Match | null> {
+  *next(wanted: Wanted, ignored: readonly Copied[]): Work<Match | null> {
     const { text, stack, registers, rowBytes, from } = this;
     const { code } = this.pattern;
     // No branch beyond the end of the previous match has led to a match, so those bits remain valid.
@@ -139,7 +182,7 @@ export class Search {
         if (index < 0) registers[~index] = position;
         while (index >= 0 && index < code.length && position !== FAILED) {
           const instruction = code[index]!;
-          position = this.advance(instruction, position);
+          position = this.advance(instruction, position, ignored);
           index = instruction.op === 'jump' ? instruction.target : index + 1;
           if (++this.steps < yieldStep) continue;
           this.checkLimits();
@@ -165,7 +208,7 @@ export class Search {
   }
 
   /** Returns the position after the instruction, or `FAILED`. */
-  private advance(instruction: Instruction, position: number): number {
+  private advance(instruction: Instruction, position: number, ignored: readonly Copied[]): number {
     const { text, stack, registers } = this;
     switch (instruction.op) {
       case 'character':
@@ -181,6 +224,7 @@ export class Search {
         registers[instruction.register] = position;
         return position;
       case 'assertion': {
+        if (instruction.copyOf !== null && ignored.includes(instruction.copyOf)) return position;
         const before = text.slice(Math.max(position - this.widthAt(position - 2), 0), position);
         const after = text.slice(position, position + this.widthAt(position));
         return instruction.holds(before, after) ? position : FAILED;

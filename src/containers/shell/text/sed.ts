@@ -33,7 +33,7 @@ export function* sed(call: Call): Work<number> {
   const commands = parseScript(decode(bytesOf(script)), options.has('E') || options.has('r'));
   const data = call.read(path, EXIT_CODE_MISSING_FILE);
   const editor = new Editor(commands, options.has('n'), decode);
-  if (suffix === undefined) yield* editor.run(data, call);
+  if (suffix === undefined) call.stopReading(path, data, yield* editor.run(data, call), true);
   else {
     const target = resolve(directory, path);
     if (suffix !== '') machine.files.write(target + suffix, data);
@@ -57,9 +57,10 @@ class Editor {
     this.decode = decode;
   }
 
-  *run(data: Buffer, output: Call): Work<void> {
+  /** Returns the position up to which it has read. */
+  *run(data: Buffer, output: Call): Work<number> {
     let number = 0;
-    for (const { bytes, ending, isLast } of linesOf(data)) {
+    for (const { bytes, ending, end, isLast } of linesOf(data)) {
       const cycle = { text: this.decode(bytes), number: ++number, isLast };
       // A line without a line break gets one only if more output follows.
       let owed = '';
@@ -67,10 +68,13 @@ class Editor {
         output.write(owed + encode(cycle.text) + ending);
         owed = ending ? '' : '\n';
       };
-      const end = yield* this.edit(cycle, print);
-      if (end !== 'd' && !this.isQuiet) print();
-      if (end === 'q') return output.write(owed);
+      const exit = yield* this.edit(cycle, print);
+      if (exit !== 'd' && !this.isQuiet) print();
+      if (exit !== 'q') continue;
+      output.write(owed);
+      return end;
     }
+    return data.length;
   }
 
   /** Runs the commands, and returns the one that has ended the cycle early. */

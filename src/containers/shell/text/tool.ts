@@ -18,6 +18,8 @@ export type Options = {
 };
 
 const CHUNK_BYTES = 64 * 1024;
+/** The least that a real tool reads at a time. */
+const BUFFER_BYTES = 4096;
 /** A tool may handle one line without yielding. */
 const LINE_BYTES_MAX = 8 * 2 ** 20;
 
@@ -113,6 +115,18 @@ export class Call {
     }
   }
 
+  /**
+   * Ends the tool's reading of `data` at `end`. Some real tools seek back to there in a file, so that the next command
+   * gets the rest. Otherwise their buffer swallows a short input, and an unknown part of a long one.
+   */
+  stopReading(path: string | undefined, data: Buffer, end: number, seeksBack: boolean): void {
+    const { input } = this.process;
+    const isShared = (path ?? '-') === '-' || (path === '/dev/stdin' && input.file === undefined);
+    if (!isShared || end === data.length) return;
+    if (seeksBack && input.file !== undefined) input.file.seekBack(data.length - end);
+    else if (data.length > BUFFER_BYTES) input.abandonedBy = this.name;
+  }
+
   writingTo(out: Output): Call {
     return new Call(this.name, this.args, { ...this.process, out });
   }
@@ -145,6 +159,8 @@ export type Line = {
   readonly bytes: string;
   /** Empty for a last line without a line break. */
   readonly ending: '\n' | '';
+  /** The position after the line and its line break. */
+  readonly end: number;
   readonly isLast: boolean;
 };
 
@@ -155,8 +171,8 @@ export function* linesOf(data: Buffer): Generator<Line> {
     if (end - start > LINE_BYTES_MAX)
       throw new NeedsDockerError(`it filters a line of more than ${LINE_BYTES_MAX / 2 ** 20} MiB`);
     const bytes = data.toString('latin1', start, end);
-    start = end + 1;
-    yield { bytes, ending: found < 0 ? '' : '\n', isLast: start >= data.length };
+    start = Math.min(end + 1, data.length);
+    yield { bytes, ending: found < 0 ? '' : '\n', end: start, isLast: start === data.length };
   }
 }
 

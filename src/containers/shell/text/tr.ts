@@ -14,9 +14,10 @@ type ByteSet = {
 const SET_CHARS_MAX = 4096;
 const CONTROLS: Readonly<Record<string, number>> = { a: 7, b: 8, t: 9, n: 10, v: 11, f: 12, r: 13 };
 const BYTE = String.raw`\\[0-3][0-7]{2}|\\[0-7]{1,2}|\\.|.`;
-/** A class, a repeat or an equivalence class, a range, or one byte. */
+const ONE_BYTE = new RegExp(`^(?:${BYTE})$`, 's');
+/** A class, an equivalence class, a repeat, a range, or one byte. */
 const ELEMENT = new RegExp(
-  String.raw`\[:(.*?):\]|(\[=.*?=\]|\[(?:${BYTE})\*[^\]\\]*\])|(${BYTE})(?:-(${BYTE}))?`,
+  String.raw`\[:(.*?):\]|\[=(.*?)=\]|\[(${BYTE})\*([^\]\\]*)\]|(${BYTE})(?:-(${BYTE}))?`,
   'gs',
 );
 
@@ -24,7 +25,9 @@ export function* tr(call: Call): Work<number> {
   const [first = '', second = ''] = call.args;
   if (call.args.length !== 2 || /^-(?![ds]?$)/.test(first)) call.refuse();
   if (/^-[ds]$/.test(first) && /^-./s.test(second)) call.refuse();
-  const { bytes } = parseSet(second, call);
+  const from = /^-./.test(first) ? null : parseSet(first, call);
+  const to = parseSet(second, call, from?.bytes.length);
+  const { bytes } = to;
   const isListed = Array.from({ length: 256 }, (_, byte) => bytes.includes(byte));
   let previous = -1;
   const isKept = (byte: number): boolean => {
@@ -32,7 +35,7 @@ export function* tr(call: Call): Work<number> {
     previous = byte;
     return !isListed[byte] || (first === '-s' && !isRepeated);
   };
-  const table = /^-./.test(first) ? null : tableOf(parseSet(first, call), parseSet(second, call));
+  const table = from && tableOf(from, to);
   yield* call.copy(call.process.input(), (chunk) =>
     Buffer.from(table === null ? chunk.filter(isKept) : chunk.map((byte) => table[byte]!)),
   );
@@ -54,14 +57,32 @@ function tableOf(from: ByteSet, to: ByteSet): number[] {
   return table;
 }
 
-function parseSet(text: string, call: Call): ByteSet {
+/** `firstLength` is given for the second set of a translation, which `[c*]` fills up to the length of the first. */
+function parseSet(text: string, call: Call, firstLength?: number): ByteSet {
   if (text.length > SET_CHARS_MAX) call.refuse();
+  const elements = [...bytesOf(text).matchAll(ELEMENT)];
+  const fillerCount = elements.filter((it) => /^0*$/.test(it[4] ?? '1')).length;
+  if (fillerCount > Number(firstLength !== undefined))
+    throw new ExitError('[c*] may appear only once, in the second set of a translation', 1);
+  if (firstLength !== undefined && elements.some((it) => it[2] !== undefined))
+    throw new ExitError('[=c=] may not appear in the second set of a translation', 1);
+  const unfilled = expand(elements, 0, call);
+  return expand(elements, Math.max((firstLength ?? 0) - unfilled.bytes.length, 0), call);
+}
+
+function expand(elements: readonly RegExpExecArray[], fillLength: number, call: Call): ByteSet {
   const bytes: number[] = [];
   const classes: ByteSet['classes'][number][] = [];
-  for (const [, name, other, low = '', high = low] of bytesOf(text).matchAll(ELEMENT)) {
-    if (other !== undefined) call.refuse();
+  for (const [, name, equivalent, repeated, count = '', low = '', high = low] of elements) {
     const start = bytes.length;
-    if (name !== undefined) {
+    if (equivalent !== undefined) {
+      if (!ONE_BYTE.test(equivalent)) call.refuse();
+      bytes.push(byteOf(equivalent));
+    } else if (repeated !== undefined) {
+      if (!/^(?:0[0-7]{0,3}|[1-9]\d{0,2})?$/.test(count)) call.refuse();
+      bytes.length += Number.parseInt(count, count.startsWith('0') ? 8 : 10) || fillLength;
+      bytes.fill(byteOf(repeated), start);
+    } else if (name !== undefined) {
       const members = CLASSES.get(name) ?? call.refuse();
       bytes.push(...range(0, 127).filter((it) => members.test(String.fromCharCode(it))));
       classes.push({ name, start, end: bytes.length });

@@ -48,6 +48,9 @@ export const VARIABLES: Generator = {
     ].join('\n'),
   examples: [
     'command -v missing-tool || echo no; command -v grep >/dev/null && command echo yes',
+    'readonly a=1\na=2; echo late\necho $? $a; a=3 echo runs; for a in 4; do :; done; echo $?',
+    'readonly a=1; f() { local b=1; a=2; echo late; }; (f; echo late); echo $?; f\necho $? $b',
+    'mkdir d && cd $_ && pwd; a=1; echo "<$_>"; f() { :; }; f x y; echo $_; : p | : q; (: r); echo $_',
     'f() { local a=1 b=$a; echo "$b"; }; a=0; f',
   ],
 };
@@ -129,7 +132,7 @@ function redirected(random: Random, descriptors: boolean, depth: number = 0): st
   const body = (): string =>
     random.repeat(1, 3, () => redirected(random, descriptors, depth + 1), '; ');
   const simple = (): string =>
-    `${random.pick([`echo ${random.below(999)}`, 'both', 'both', 'cat', 'line', '', 'exec', "bash -c 'echo o; echo e >&2'"])} ${redirections().trim() || '2>&1'}`;
+    `${random.pick([`echo ${random.below(999)}`, 'both', 'both', 'cat', 'line', 'head -1', 'sed 1q', '', 'exec', "bash -c 'echo o; echo e >&2'"])} ${redirections().trim() || '2>&1'}`;
   if (depth > 1) return simple();
   return random.oneOf(
     simple,
@@ -151,7 +154,14 @@ export const REDIRECTIONS: Generator = {
       random.repeat(1, 3, () => redirected(random, descriptors), '\n'),
     ].join('\n');
   },
-  examples: ['exec 2>&1; echo a >&2', 'exec >log; echo a; v="a b"; echo b >$v; echo $?'],
+  examples: [
+    'exec 2>&1; echo a >&2',
+    'exec >log; echo a; v="a b"; echo b >$v; echo $?',
+    ...['head -1', 'head -n 0', 'head -n -1', 'sed 2q', 'grep -q 1', 'read l; cat /dev/stdin'].map(
+      (it) => `f() { ${it}; echo -; cat; }; seq 3 >in; f <in; f <<<$'1\\n2\\n3'; cat in | f`,
+    ),
+    'seq 5000 >in; { head -2; sed 1q; tail -n +4996; } <in',
+  ],
 };
 
 function fileCommand(random: Random): string {
@@ -176,5 +186,8 @@ function fileCommand(random: Random): string {
 export const FILES: Generator = {
   generate: (random) =>
     `mkdir d; echo a >f; : >run\n${withStatus(random, 6, () => fileCommand(random))}`,
-  examples: ['mkdir -p a/b; mkdir a; echo $? *; cat no <(echo a)'],
+  examples: [
+    'mkdir -p a/b; mkdir a; echo $? *; cat no <(echo a)',
+    'echo echo ran >s; ./s; echo $?; bash s; chmod u+x s; ./s',
+  ],
 };

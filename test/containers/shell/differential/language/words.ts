@@ -149,6 +149,8 @@ export const WORDS: Generator = {
       random.repeat(1, 3, () => use(random), '\n'),
     ].join('\n'),
   examples: [
+    ': >a; IFS=:; echo [[:alpha:]] $e[[:alpha:]]',
+    'set -- a b; l=(a b); IFS=; export v=${*/x} w=$* x=${*:-x} y=${l[*]}; u=${*/x}; echo "$v|$w|$x|$y|$u"',
     'PW=abc; echo SCRAM-SHA-256=[password=$PW]',
     'x="a b"; printf "[%s]" ${u:-"$x" c} ${x:+--name "$x"} ~/a {a,"b c"}{01..2}',
     'declare -A t=([orders]=3 [payments]=1 [a]=2 [é]=4); echo "${!t[@]}" "${t[@]}"',

@@ -17,7 +17,7 @@ const COUNTS = [
 ];
 const SET_PARTS =
   String.raw`a-c a-z A-Z 0-9 c-a - \n \r \t \\ \ \- \101 \0 \400 \q [ ] [a-c] [:lower:] [:upper:] [:space:]
-  [:digit:] [:punct:] [:alpha:] [:alnum:] [:blank:] [:cntrl:] [:print:] [:graph:] [:xdigit:] [:no:] [a*] [=a=]`.split(
+  [:digit:] [:punct:] [:alpha:] [:alnum:] [:blank:] [:cntrl:] [:print:] [:graph:] [:xdigit:] [:no:] [a*] [=a=] [b*2] [b*010] [c*0] [=ab=]`.split(
     /\s+/,
   );
 const AWK_PARTS =
@@ -83,6 +83,7 @@ export const FILTERS: Generator = {
   examples: [
     String.raw`printf '0.0.0.0 172.17.0.1 0.0.0.0 UG 0\n172.17.0.0 0.0.0.0 255.255.0.0 U 0\n' | awk '/UG[ \t]/{print $2}'`,
     String.raw`printf 'a\nb' | head -n 5; printf 'a\nb' | tail -n 1`,
+    `echo abcd | tr '[=a=]b-d' 'x[y*]z'; echo abc | tr abc '[x*2]y'; echo a | tr -d '[a*]'`,
     'seq 3000 | sort | sed -n 1000,1030p',
   ],
 };

@@ -72,6 +72,7 @@ export const GREP: Generator = {
   examples: [
     String.raw`printf 'a\n-b\nc\n' | grep -e a -e -b`,
     `echo orders.payments.settlement.completed.europe.v1: | grep -E '^([a-z0-9]+[.-]?)+$'`,
+    String.raw`printf 'a b\nab\n' | grep -E '(\b.)+'; echo 'a b' | grep -oE '(\b.)+'`,
     `echo abcd | grep -oE 'a|ab|abc'`,
     `echo '{"state":"RUNNING"}' | grep -E '{"state":"(RUNNING|PAUSED)"}'`,
     String.raw`printf 'aa\nab\n' | grep '\(.\)\1'`,
