@@ -91,7 +91,14 @@ function* parseArgument(text: string): Work<Json> {
 
 function* readInputs({ has, operands }: Options, call: Call, emit: Emit): Work<void> {
   if (has('n')) return yield* emit(null);
-  const data = call.read(operands[1], EXIT_CODES.usage);
+  let data: Buffer;
+  try {
+    data = call.read(operands[1], EXIT_CODES.usage);
+  } catch (error) {
+    // With `-s`, the filter runs even if the file is missing.
+    if (error instanceof ExitError && has('s')) yield* emit('');
+    throw error;
+  }
   const text = textOf(data);
   if (has('s')) return yield* emit(text);
   if (has('R')) {

@@ -100,6 +100,7 @@ export const JQ: Generator = {
     return isEmpty ? script.replace(/ (?:-e|--exit-status)(?= )/g, '') : script;
   },
   examples: [
+    `jq -Rs '{schema: .}' missing; echo $?; jq -Rs .a missing`,
     String.raw`printf '{"id": 1}\n{"id": 2}\n' > rows.jsonl; jq -c . rows.jsonl | while read -r row; do echo "row $row"; done`,
     `echo '{"state": "FAILED"}' | jq -e '.state == "RUNNING"'`,
     `echo '{"a": null}' | jq -r '.a // "none", .b // empty'`,
