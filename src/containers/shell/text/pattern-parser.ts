@@ -8,6 +8,8 @@ export type Syntax = {
   /** The programs disagree about the expressions that POSIX leaves undefined. */
   readonly program: 'grep' | 'sed' | 'bash';
   readonly ignoresCase?: boolean;
+  /** The highest group to which a replacement of `sed` refers. */
+  readonly groupCountMin?: number;
   /** For `-w` and `-x`, `grep` puts the pattern in a group, which an unmatched parenthesis would close. */
   readonly isWrapped?: boolean;
 };
@@ -89,6 +91,8 @@ class Parser {
   private readonly hasWordEdge: boolean;
   private at: number = 0;
   private depth: number = 0;
+  /** The real programs report this error only if there is no other. */
+  private bareClass: string | undefined;
   private groupCount: number = 0;
   /** The groups that a back-reference may name here. Only the first nine have a name. */
   private closedGroups: number[] = [];
@@ -106,6 +110,10 @@ class Parser {
       this.syntax.kind === 'fixed'
         ? { type: 'sequence', items: [...this.source].map((it) => this.literal(it)) }
         : this.choice();
+    if (this.groupCount < (this.syntax.groupCountMin ?? 0))
+      this.fail('the replacement refers to a group that is missing');
+    if (this.bareClass !== undefined)
+      throw new BareClassError(`a class needs two pairs of brackets: [[${this.bareClass}]]`);
     return { root, groupCount: this.groupCount };
   }
 
@@ -216,7 +224,7 @@ class Parser {
     if (members.length > MEMBERS_MAX) this.refuse();
     const content = this.source.slice(start, this.at++);
     if (this.syntax.program !== 'bash' && /^:[^-[]*[^-[:][^-[]*:$/.test(content.slice(0, 200)))
-      throw new BareClassError(`a class needs two pairs of brackets: [[${content}]]`);
+      this.bareClass ??= content;
     return character((it) => members.some((accepts) => accepts(it)) !== isNegated);
   }
 

@@ -91,9 +91,8 @@ class Parser {
     if (!/^[1-9]\d{0,8}$/.test(numbers[0] ?? '1')) this.refuse();
     // A slash in the replacement, as in a URL, is the usual cause.
     if (/[^\s;#}emMw]/.test(this.script.charAt(this.at))) this.fail('unknown option to s');
-    const pattern = this.pattern(source, /i/i.test(flags.join('')));
-    if (replacement.some((it) => typeof it === 'number' && it > pattern.groupCount))
-      this.fail('invalid reference in the replacement of s');
+    const groups = new Set(replacement.filter((it) => typeof it === 'number'));
+    const pattern = this.pattern(source, /i/i.test(flags.join('')), Math.max(0, ...groups));
     const [isGlobal, prints] = [flags.includes('g'), flags.includes('p')];
     return {
       name: 's',
@@ -119,7 +118,7 @@ class Parser {
     return text;
   }
 
-  private pattern(text: string, ignoresCase: boolean): Pattern {
+  private pattern(text: string, ignoresCase: boolean, groupCountMin: number = 0): Pattern {
     // An empty pattern stands for the last one that was used.
     if (text === '') this.refuse();
     const source = text.replace(/\\(x[\da-fA-F]{1,2}|.)/gs, (all, code: string) => {
@@ -128,7 +127,9 @@ class Parser {
       return character ?? all;
     });
     const kind = this.isExtended ? 'extended' : 'basic';
-    const pattern = new Pattern(parsePattern(source, { kind, program: 'sed', ignoresCase }));
+    const pattern = new Pattern(
+      parsePattern(source, { kind, program: 'sed', ignoresCase, groupCountMin }),
+    );
     this.instructionCount += pattern.code.length;
     return this.instructionCount > INSTRUCTIONS_MAX ? this.refuse() : pattern;
   }

@@ -163,6 +163,7 @@ export const SED: Generator = {
     String.raw`printf 'a=1\nb=2\nc=3' | sed -n -e 's/^b=//p' -e '$p' -e 1p`,
     `seq 9 | sed -n '2,4p;/6/,/7/p'; seq 9 | sed '2d;2,3p;5q'`,
     String.raw`printf '\033[1mbold\n' | sed 's/\x1b\[[0-9;]*m//g'`,
+    String.raw`sed 's/[:digit:]/\1/'; echo $?; sed 's/[:digit:]//'; echo $?; sed '/[:digit:]\(/d'`,
     `echo a > f; sed -i 's/a/http://b/' f`,
   ],
 };
