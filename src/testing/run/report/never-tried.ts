@@ -124,7 +124,8 @@ const GAPS: readonly Gap[] = [
     id: 'badRecord',
     what: 'A tombstone, an empty or malformed value, or an unknown schema id',
     places: (it) => groupPlaces(handlers(it).filter(lacksPoint(it, 'badRecord'))),
-    advice: 'add --inject badRecord. It needs a test that writes the input, and a group that commits',
+    advice:
+      'add --inject badRecord. It needs a test that writes the input, and a group that commits',
   },
   {
     id: 'readError',
