@@ -1,8 +1,10 @@
 /**
- * Refuses module mocks in a process that test files share. A mock would miss the modules that are loaded already, and
- * would outlast its file.
+ * Runs before each test file in a process that files share. It clears the exit code that an earlier file's command has set,
+ * and refuses module mocks: a mock would miss the modules that are loaded already, and would outlast its file.
  */
 import { vi } from 'vitest';
+
+process.exitCode = undefined;
 
 for (const name of ['mock', 'doMock', 'resetModules'] as const) {
   vi[name] = (): never => {
