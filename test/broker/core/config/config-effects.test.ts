@@ -42,7 +42,7 @@ const facts = readFileSync(
 const src = fileURLToPath(new URL('../../../../src', import.meta.url));
 /** Files that mention configs only to validate, describe or drop them, which does not count as applying them. */
 const ABOUT_CONFIGS =
-  /generated|schema|generator|config\/(config-(cross|definitions|description|effects|listeners|reconf|valid|value)|topic-config)|config-admin|broker-plan/;
+  /generated|schema|generator|config\/(config-(cross|definitions|description|effects|listeners|reconf|valid|value)|topic-config)|config-admin|broker-plan|foreign-variables/;
 /** Files that read client properties with the same names as broker configs. */
 const CLIENTS = /^client\//;
 
