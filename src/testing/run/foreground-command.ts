@@ -6,7 +6,7 @@ import { loadPackage } from '../../base/load-package.ts';
 import { exitText } from '../../platform/process/exit-text.ts';
 import { isForegroundScript, onPackageManagerExit } from '../../platform/process/parent-exit.ts';
 import { clearTimeout, setTimeout } from '../../platform/real-time.ts';
-import { waitAtMost } from '../../platform/timers.ts';
+import { closeOutputFile, openOutputFile } from './output-file.ts';
 
 /** An exit code, or the signal that ended a process. */
 export type ExitStatus = number | NodeJS.Signals;
@@ -48,9 +48,6 @@ const STDIO: Readonly<Record<CommandOutput, StdioOptions>> = {
   stderr: [0, 2, 2],
   none: 'ignore',
 };
-const PIPED: StdioOptions = ['ignore', 'pipe', 'pipe'];
-/** How long to wait for the last output. A descendant that outlives the command, such as a build daemon, keeps the pipes open. */
-const DRAIN_MS_MAX = 200;
 /** How long a command that has reached its time limit may take to shut down. */
 const KILL_DELAY_MS = 10_000;
 
@@ -60,7 +57,7 @@ export type CommandSettings = {
   readonly limitMs?: number | undefined;
   /** Called when a user or a supervisor signals this process, besides passing the signal on. */
   readonly onSignal?: (signal: NodeJS.Signals) => void;
-  /** Receives the output with `none`, which is dropped without this function. */
+  /** Receives the end of the output with `none`, which is dropped without this function. */
   readonly onOutput?: ((chunk: Buffer) => void) | undefined;
   /** Prints why the command cannot be started. */
   readonly note?: (text: string) => void;
@@ -90,10 +87,11 @@ export async function runInForeground(
       })
     : null;
   const endLimit = limitMs === undefined ? null : enforceLimit(limitMs, send);
+  const fd = output === 'none' && onOutput !== undefined ? openOutputFile() : null;
   try {
-    const isPiped = output === 'none' && onOutput !== undefined;
-    child = start(name, args, { env, stdio: isPiped ? PIPED : STDIO[output], detached });
-    return await exitOf(child, isPiped ? onOutput : undefined);
+    const stdio: StdioOptions = fd === null ? STDIO[output] : ['ignore', fd, fd];
+    child = start(name, args, { env, stdio, detached });
+    return await exitOf(child);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     const reason = { ENOENT: 'command not found', EACCES: 'permission denied' }[code ?? ''];
@@ -104,20 +102,14 @@ export async function runInForeground(
     stopForwarding();
     stopWatching?.();
     endLimit?.();
+    if (fd !== null) onOutput?.(closeOutputFile(fd));
   }
 }
 
-async function exitOf(
-  child: ChildProcess,
-  onOutput: CommandSettings['onOutput'],
-): Promise<ExitStatus> {
-  const closed = new Promise<void>((resolve) => child.once('close', () => resolve()));
-  if (onOutput) for (const pipe of [child.stdout, child.stderr]) pipe?.on('data', onOutput);
-  const status = await new Promise<ExitStatus>((resolve, reject) => {
+function exitOf(child: ChildProcess): Promise<ExitStatus> {
+  return new Promise((resolve, reject) => {
     child.on('error', reject).once('exit', (code, signal) => resolve(code ?? signal!));
   });
-  if (onOutput) await waitAtMost(closed, DRAIN_MS_MAX);
-  return status;
 }
 
 /** Returns the function to call when the command has exited. After a timeout, it kills the remaining descendants. */

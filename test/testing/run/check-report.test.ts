@@ -274,3 +274,12 @@ it('a hidden run keeps the last lines of its output, without colours', async () 
   expect(tail.lines()).toHaveLength(40);
   expect(tail.lines().at(-1)).toMatch(/^line \S*9998/);
 });
+
+it('a hidden run can open its standard error by name', async () => {
+  const tail = new OutputTail();
+  const target = process.platform === 'win32' ? 2 : '/dev/stderr';
+  const program = `require('node:fs').appendFileSync(${JSON.stringify(target)}, 'by name')`;
+  const settings = { output: 'none', onOutput: tail.write } as const;
+  expect(await runInForeground([process.execPath, '-e', program], process.env, settings)).toBe(0);
+  expect(tail.lines()).toEqual(['by name']);
+});
