@@ -35,6 +35,17 @@ const LAUNCHERS = new Map([
   ]),
 ]);
 
+/** Private names that a release's other modules import from a launcher, and that have since moved to another module. */
+const MOVED_NAMES = new Map([
+  ['src/rest/rest-server.ts', ['REST_CLIENT_ID', 'src/rest/start/rest-settings.ts']],
+]);
+
+function movedExport(source) {
+  const [name, module] = MOVED_NAMES.get(LAUNCHERS.get(source)) ?? [];
+  if (name === undefined) return '';
+  return `export { ${name} } from '${pathToFileURL(join(root, compiledPath(module))).href}';`;
+}
+
 /** Every module of a release that is replaced by today's. */
 export const ENTRY_POINTS = [...LIBRARIES.keys(), ...LAUNCHERS.keys()];
 
@@ -108,7 +119,7 @@ async function createFolder(commit) {
       const today =
         LIBRARIES.get(source) ??
         pathToFileURL(join(root, compiledPath(LAUNCHERS.get(source)))).href;
-      write(compiledPath(source), `export * from '${today}';`);
+      write(compiledPath(source), `export * from '${today}';${movedExport(source)}`);
       write(compiledPath(source, '.released.js'), code);
     } else write(compiledPath(source), code);
   }
