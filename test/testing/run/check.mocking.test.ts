@@ -357,6 +357,15 @@ it.each<[string, Script, Record<string, unknown>, number, string]>([
   expect(await judge(script, options)).toMatchObject({ status, text: expect.stringContaining(text) });
 });
 
+it('reports a failed run whose points all pass alone', async () => {
+  const { status, text } = await judge((it) => hitCount(it) > 1 && fails, {
+    ...TWO_TESTS,
+    kinds: ['redeliver'],
+  });
+  expect(status).toBe(0);
+  expect(text).toMatch(/no bug found.*but the tests failed/);
+});
+
 it('tries the slow faults only when the postponed points of the others are done', async () => {
   const { plans } = await judge((it) => hitCount(it) > 1 && { streamCount: 1 }, SHARED_GROUP);
   const isSlow = plans.map(({ form }) => !!(form?.isLater || form?.isRetriable));

@@ -36,10 +36,10 @@ export function pointResults(
   failing: readonly AuditFinding[] = [],
 ): PointResult[] {
   const blamed = blamedPoints(attempts.at(-1), failing);
+  const judged = attempts.filter((it, at) => !isExplained(it, attempts.slice(at + 1)));
   return states.map((state) => {
     const { point, isCovered, isSuspect, miss } = state;
-    // A run that is split has failed at a point that is still unknown.
-    const own = attempts.filter((it) => it.points.includes(point) && it.progress.type !== 'split');
+    const own = judged.filter((it) => it.points.includes(point));
     const doubt = own.map((it) => doubtAt(point, it, scenes)).findLast(Boolean) ?? null;
     const result = (outcome: PointResult['outcome']): PointResult => ({ ...state, outcome, doubt });
     if (blamed.includes(point)) return result('failed');
@@ -47,6 +47,17 @@ export function pointResults(
     if (own.some(({ progress }) => progress.type === 'accepted')) return result('accepted');
     return result(doubt === null ? 'passed' : 'doubtful');
   });
+}
+
+/** Returns whether a run was split, and a later run of some of its points has failed too. The other points are then cleared. */
+function isExplained(
+  { progress, points }: SettledAttempt,
+  later: readonly SettledAttempt[],
+): boolean {
+  if (progress.type !== 'split') return false;
+  return later.some(
+    (it) => hasCommandFailed(it.trial) && it.points.some((point) => points.includes(point)),
+  );
 }
 
 /** One run hits many points. Those whose topic a finding names are to blame, or else all that the fault has hit. */
