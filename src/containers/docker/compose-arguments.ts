@@ -10,7 +10,7 @@ type Words = readonly string[];
 export type ComposeArguments = {
   /** The values of each option before the command, by its long name. A flag has the value `true`. */
   readonly options: ReadonlyMap<string, Words>;
-  /** Those options as Compose gets them, without Odradek's own and those that choose the files. */
+  /** The global options that Compose receives. Odradek's own options and the file options are left out. */
   readonly passed: Words;
   /** Empty if there is none. */
   readonly command: string;

@@ -48,7 +48,7 @@ export type ComposeService = {
   /** The services or containers of `volumes_from`. */
   readonly volumesFrom: readonly string[];
   readonly dependsOn: readonly string[];
-  /** Those of `dependsOn` that must be healthy, or have completed, before this service starts. */
+  /** The services in `dependsOn` that must be healthy, or have completed, before this service starts. */
   readonly awaited: readonly string[];
   readonly profiles: readonly string[];
   readonly replicas: number;
