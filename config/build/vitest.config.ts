@@ -42,7 +42,8 @@ const ALONE = [MOCKING, MEASURING];
 /** Runs before each file in a shared process. */
 const SHARED_SETUP = 'test/support/shared-process.ts';
 
-const SETUP = ['test/support/cpu-time.ts'];
+const CLEAN_UP = 'test/support/clean-up.ts';
+const SETUP = ['test/support/cpu-time.ts', CLEAN_UP];
 
 /** The compiler and the garbage collector otherwise take a third of the CPU time. */
 const SHORT_RUN_FLAGS = [
@@ -125,7 +126,7 @@ const quick = defineConfig({
   test: {
     ...COMMON,
     isolate: false,
-    setupFiles: SHARED_SETUP,
+    setupFiles: [CLEAN_UP, SHARED_SETUP],
     maxWorkers: '100%',
     include: [
       'test/{base,protocol,broker}/**/*.test.ts',

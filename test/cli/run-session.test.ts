@@ -6,7 +6,7 @@ import { UserError } from '../../src/base/user-error.ts';
 import type { RunPlan } from '../../src/testing/run/run-settings.ts';
 import { runWithChaos } from '../../src/testing/run/search/seed-plan.ts';
 import { kindOf } from '../../src/testing/verdict/faults/fault.ts';
-import { temporaryDirectory } from '../support/run.js';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const printNote = vi.fn();
 const printJson = vi.fn();

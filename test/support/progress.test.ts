@@ -18,6 +18,11 @@ it.each([
   },
 );
 
+it('a wait resolves to the first truthy value', async () => {
+  const values = [null, '', 'found', 'later'];
+  expect(await waitUntil(() => values.shift())).toBe('found');
+});
+
 it('a failed component ends the waits whose result is missing', async () => {
   watchForFailure(() => 'the task failed');
   await waitUntil(() => true);

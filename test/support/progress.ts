@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { expect, onTestFinished } from 'vitest';
-import { until } from './until.js';
+import { type Falsy, until, type What } from './until.js';
 
 /** Only a result that never arrives waits this long. */
 export const STALL_TIMEOUT_MS: number = Number(process.env['POLL_TIMEOUT_MS'] ?? 120_000);
@@ -24,15 +24,19 @@ function findFailure(): string | undefined {
   return [...watched].map((failure) => failure()).find((it) => it !== null);
 }
 
-export async function waitUntil(condition: Read<unknown>, what?: () => string): Promise<void> {
-  const holds = async (): Promise<boolean> => {
+/**
+ * Calls `condition` until it returns a truthy value, and resolves to that value. An error from `condition` ends the wait.
+ * `what` describes the wait if it stalls. Default: the source text of `condition`.
+ */
+export function waitUntil<T>(condition: Read<T>, what?: What): Promise<Exclude<T, Falsy>> {
+  const read = async (): Promise<T> => {
     // The failure is read first, because a component may deliver its result and fail afterwards.
     const failure = findFailure();
-    if (await condition()) return true;
-    if (failure !== undefined) throw new Error(failure);
-    return false;
+    const value = await condition();
+    if (!value && failure !== undefined) throw new Error(failure);
+    return value;
   };
-  await until(what ?? String(condition), STALL_TIMEOUT_MS, holds, INTERVAL_MS);
+  return until(what ?? String(condition), STALL_TIMEOUT_MS, read, INTERVAL_MS);
 }
 
 /** Resolves like `waiting`, unless a watched component fails first. */

@@ -1,8 +1,7 @@
 export const root: string;
 export function findProgram(name: string): string | undefined;
 
-/** Creates a directory that is removed when this process exits. */
-export function temporaryDirectory(name?: string): string;
+export { temporaryDirectory } from './temporary-directory.js';
 
 /** Installs those of the Debian packages that are missing. */
 export function installDebianPackages(...packages: string[]): Promise<string>;

@@ -1,26 +1,17 @@
 // Runs the programs that the suites drive: package managers, compilers, Docker, other test runners.
 import { spawn } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { temporaryDirectory } from './temporary-directory.js';
+
+export { temporaryDirectory };
 
 export const root = join(import.meta.dirname, '..', '..');
 
 /** The default timeout only catches hangs. */
 const TIMEOUT_MS = 20 * 60_000;
 const REPORTED_CHARS_MAX = 8000;
-
-let temporary;
-
-/** Creates a directory that is removed when this process exits. It is outside the checkout and its `node_modules`. */
-export function temporaryDirectory(name = 'directory') {
-  if (temporary === undefined) {
-    temporary = mkdtempSync(join(tmpdir(), 'odradek-suite-'));
-    process.once('exit', () => rmSync(temporary, { recursive: true, force: true }));
-  }
-  return mkdtempSync(join(temporary, `${name}-`));
-}
 
 /**
  * Runs a command, and resolves to its stdout and stderr. Rejects with the end of that output unless the command ends as

@@ -1,7 +1,7 @@
 /** What a wait is for. A function is called at the timeout, so it can report the last state. */
-type What = string | (() => string);
+export type What = string | (() => string);
 
-type Falsy = false | 0 | '' | null | undefined;
+export type Falsy = false | 0 | '' | null | undefined;
 
 /**
  * Calls `condition` until it returns a truthy value, and resolves to that value.

@@ -1,7 +1,7 @@
 /**
  * Waits in real time. This file is plain JavaScript without dependencies, because the suites run it on Node 20.
  *
- * A vitest test that waits for an assertion uses `vi.waitFor` or `expect.poll` instead. A simulated broker or cluster
+ * A vitest test uses `waitUntil` (progress.ts), which is built on these functions. A simulated broker or cluster
  * waits in virtual time with its own `runUntil`. The functions are documented in until.d.ts.
  */
 import { setTimeout as sleep } from 'node:timers/promises';

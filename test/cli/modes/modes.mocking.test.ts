@@ -3,7 +3,7 @@ import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { newProgram } from '../../../src/cli/program.ts';
 import { startTestBroker } from '../../../src/testing/index.ts';
-import { temporaryDirectory } from '../../support/run.js';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { MODES, type Mode, tryMode, writeModeFiles } from './try-mode.ts';
 
 /**

@@ -10,7 +10,7 @@ import { readProject } from '../../../src/containers/compose/file/project.ts';
 import { hostEndpoints } from '../../../src/containers/compose/host-addresses.ts';
 import { findFreePorts } from '../../../src/platform/net/free-ports.ts';
 import { LazyPinoLogger } from '../../../src/platform/process/pino-logger.ts';
-import { temporaryDirectory } from '../../support/run.js';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 
 const [port, otherPort] = await findFreePorts('localhost', 2);
 const ON_HOST = `PLAINTEXT://localhost:${port}`;

@@ -6,7 +6,7 @@ import { afterEach, beforeAll, expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { findFreePorts } from '../../../src/platform/net/free-ports.ts';
 import { buildProgram, killAll, Program } from '../../cli/program-process.ts';
-import { temporaryDirectory } from '../../support/run.js';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 
 const [port, registryPort] = await findFreePorts('localhost', 2);
 const image = 'confluentinc/cp-schema-registry:7.6.0';

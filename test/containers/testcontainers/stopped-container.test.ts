@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { buildProgram, killAll } from '../../cli/program-process.ts';
-import { temporaryDirectory } from '../../support/run.js';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { DockerRun } from './docker-client.ts';
 import { clientOf, produce, SuiteNetwork } from './suite-network.ts';
 

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { startTests, type Task, type Test, type VitestRunner } from '@vitest/runner';
 import { root } from '../../support/run.js';
+import { removeTemporaryDirectories } from '../../support/temporary-directory.js';
 import type { InstrumentedBuild } from './instrumented-build.ts';
 import { switches } from './switches.js';
 
@@ -98,6 +99,7 @@ async function run({ file, tests: selected }: Job & { kind: 'run' }): Promise<Ou
     },
   };
   const tasks = (await startTests([join(root, file)], runner)).flatMap(withDescendants);
+  removeTemporaryDirectories();
   const failed = tasks.find((task) => task.result?.errors?.length);
   if (failed === undefined) return { passed };
   return { passed, failure: `${failed.name}: ${failed.result?.errors?.[0]?.message}` };

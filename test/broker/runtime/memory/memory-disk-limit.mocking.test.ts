@@ -6,7 +6,7 @@ import { Replay } from '../../../../src/broker/recorder/replay.ts';
 import { startBroker } from '../../../../src/index.ts';
 import { batchOf, produceRequest } from '../../../simulator/topics.ts';
 import { createTopicOverTcp } from '../../../support/create-topic.ts';
-import { temporaryDirectory } from '../../../support/run.js';
+import { temporaryDirectory } from '../../../support/temporary-directory.js';
 import { TcpClient } from '../../../support/tcp-client.ts';
 
 const MIB = 1024 * 1024;

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { newClient } from '../../../../src/connect/connectors/debezium/common/kafka-client.ts';
 import { startTestBroker } from '../../../../src/testing/index.ts';
-import { temporaryDirectory } from '../../../support/run.js';
+import { temporaryDirectory } from '../../../support/temporary-directory.js';
 
 it("does not send the credentials in the worker's JAAS file to the brokers that a connector names", async () => {
   const file = join(temporaryDirectory('jaas'), 'jaas.conf');
