@@ -5,7 +5,7 @@ import type { Environment } from '../../platform/config/config-sources.ts';
 import { jaasConfigText } from '../../protocol/sasl/jaas.ts';
 import { PLAIN_MODULE, SCRAM_MODULE } from '../../protocol/sasl/login-modules.ts';
 import type { Warn } from './container-files.ts';
-import { entriesOf } from './container-listeners.ts';
+import { entriesOf, listenerNameOf, protocolsOf } from './container-listeners.ts';
 import { interBrokerName } from './zookeeper-cluster.ts';
 
 export const BITNAMI_USER_VARIABLE: RegExp =
@@ -44,7 +44,9 @@ export function addBitnamiUsers(
   const [controller = broker] = usersOf('CONTROLLER', variables);
   if (!properties.has(MECHANISMS)) properties.set(MECHANISMS, 'PLAIN,SCRAM-SHA-256,SCRAM-SHA-512');
   if (!properties.has(SCRAM_FOR_PLAIN)) properties.set(SCRAM_FOR_PLAIN, 'true');
-  const controllers = entriesOf(properties.get('controller.listener.names') ?? 'CONTROLLER');
+  const controllers = entriesOf(
+    properties.get('controller.listener.names')?.toUpperCase() ?? 'CONTROLLER',
+  );
   for (const listener of listeners) {
     if (controllers.includes(listener)) {
       setUsers(properties, listener, [], controller, 'sasl.mechanism.controller.protocol');
@@ -74,14 +76,11 @@ function usersOf(kind: string, variables: Environment): User[] {
 
 /** Returns the names of the SASL listeners, including controller listeners that this node only connects to. */
 function saslListeners(properties: ReadonlyMap<string, string>): string[] {
-  const map = entriesOf(properties.get('listener.security.protocol.map')?.toUpperCase());
-  const pairs = map.map((it) => it.split(':'));
-  const protocolOf = (name: string): string => pairs.find(([it]) => it === name)?.[1] ?? name;
-  const own = entriesOf(properties.get('listeners')).map((it) => it.split('://')[0]!);
-  const names = [...own, ...entriesOf(properties.get('controller.listener.names'))];
-  return [...new Set(names.map((it) => it.toUpperCase()))].filter((name) =>
-    protocolOf(name).startsWith('SASL_'),
-  );
+  const protocols = protocolsOf(properties);
+  const names = ['listeners', 'controller.listener.names']
+    .flatMap((key) => entriesOf(properties.get(key)))
+    .map(listenerNameOf);
+  return [...new Set(names)].filter((name) => protocols.get(name)?.startsWith('SASL_'));
 }
 
 /** Configures a listener that nodes use among themselves, as the user `login`. */

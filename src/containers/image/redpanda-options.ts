@@ -83,7 +83,7 @@ export function redpandaOptions(
   const cluster = readYaml(CLUSTER_FILE, files);
   const node = tableOf(config['redpanda']);
   const sets = given.filter(([name]) => name === 'set').map(([, text]) => text);
-  if (!servesSecurity) refuseUnsupported(node, cluster);
+  if (!servesSecurity) refuseUnsupported(config, cluster);
   const listeners = addressesOf('kafka-addr', flags, node['kafka_api'], 9092);
   const isAdvertised =
     flags.has('advertise-kafka-addr') || node['advertised_kafka_api'] !== undefined;
@@ -287,18 +287,24 @@ function securitySettings(value: unknown): string[] {
 }
 
 /** Throws for Redpanda's security settings. Ignoring them would admit clients that Redpanda refuses. */
-function refuseUnsupported(node: Table, cluster: Table): void {
+function refuseUnsupported(config: Table, cluster: Table): void {
   const refuse = (what: string): UserError => {
     const instead = "remove that command, and use the KAFKA_* variables of Apache Kafka's image";
     return new UserError(`${what} is not supported by rpk redpanda start: ${instead}`);
   };
-  const methods = listOf(node['kafka_api']).map((one) => one['authentication_method'] ?? 'none');
-  if (methods.some((method) => method !== 'none')) throw refuse('authentication_method');
-  if (listOf(node['kafka_api_tls']).some(({ enabled }) => enabled === true)) {
-    throw refuse('kafka_api_tls');
+  const node = tableOf(config['redpanda']);
+  for (const [table, api] of [
+    [node, 'kafka_api'],
+    [tableOf(config['schema_registry']), 'schema_registry_api'],
+    [tableOf(config['pandaproxy']), 'pandaproxy_api'],
+  ] as const) {
+    const methods = listOf(table[api]).map((one) => one['authentication_method'] ?? 'none');
+    if (methods.some((method) => method !== 'none')) throw refuse('authentication_method');
+    if (listOf(table[`${api}_tls`]).some(({ enabled }) => isOn(enabled)))
+      throw refuse(`${api}_tls`);
   }
   for (const key of ['kafka_enable_authorization', 'enable_sasl']) {
-    if ((cluster[key] ?? node[key]) === true) throw refuse(key);
+    if (isOn(cluster[key] ?? node[key])) throw refuse(key);
   }
 }
 

@@ -1,5 +1,6 @@
 /** Translates Redpanda's SASL, TLS and authorization to broker configs, and to the protection of its HTTP ports. */
 import { resolve } from 'node:path/posix';
+import { DEFAULT_PORT } from '../../protocol/config/endpoints.ts';
 import { SCRAM_MODULE } from '../../protocol/sasl/login-modules.ts';
 import { NeedsDockerError } from '../errors.ts';
 import type { ContainerFiles } from './container-files.ts';
@@ -47,7 +48,8 @@ export function redpandaSecurity(
       throw new NeedsDockerError(`it sets ${key} to ${node[key]}`);
   const properties = new Map<string, string>();
   const protocols = listeners.map(({ name, port }) => {
-    const entry = listOf(node['kafka_api']).find((it) => Number(it['port']) === port) ?? {};
+    const entry =
+      listOf(node['kafka_api']).find((it) => Number(it['port'] ?? DEFAULT_PORT) === port) ?? {};
     const usesSasl = authenticates(entry, 'sasl') ?? (isOn(hasSasl) && authorizes === null);
     const tls = findTls(node['kafka_api_tls'], name, files);
     for (const [key, value] of Object.entries({
