@@ -32,6 +32,8 @@ export type ServiceResponse = {
 
 /** Matches Node's codes for a certificate that fails verification. */
 const CERTIFICATE_ERROR = /CERT|^UNABLE_TO_VERIFY/;
+/** A URL drops these segments even if they are percent-encoded, so the request would go to another resource. */
+const DOT_SEGMENT = /^[^?]*\/(\.\.?)(?:[/?]|$)/;
 
 /** The service did not respond. A later request may succeed. */
 export class ServiceUnreachableError extends UserError {}
@@ -63,8 +65,10 @@ export class ServiceClient {
     this.authorization = authorizationOf(options.login ?? address.login);
   }
 
-  /** @throws UserError If the service is unreachable, rejects the credentials or does not return JSON. */
+  /** @throws UserError If the path is invalid, or the service is unreachable, rejects the credentials or does not return JSON. */
   async send(method: string, path: string, body: string | null): Promise<ServiceResponse> {
+    const dots = DOT_SEGMENT.exec(path)?.[1];
+    if (dots !== undefined) throw new UserError(`invalid name "${dots}": a URL cannot contain it`);
     const { origin, authorization } = this;
     const { name, mediaType } = this.service;
     const { ca, timeoutMs, loginHint } = this.options;
