@@ -1,6 +1,6 @@
 /** `odradek kafka-acls`: AclCommand of Apache Kafka. */
 
-import { createInterface } from 'node:readline/promises';
+import { createInterface } from 'node:readline';
 import { isIP, parseSubnet } from '../../base/ip-address.ts';
 import { UserError } from '../../base/user-error.ts';
 import type { AclEntry, ResourceAcls, ResourcePattern } from '../../client/admin/acls.ts';
@@ -218,15 +218,8 @@ async function remove(
   acls: readonly ResourceAcls[],
   options: ToolOptions,
 ): Promise<void> {
-  for (const { resource, entries } of acls) {
-    const pattern = `\`${resourceText(resource, 'ResourcePatternFilter')}\``;
-    const question =
-      entries.length === 0
-        ? `Are you sure you want to delete all ACLs for resource filter ${pattern}? (y/n)`
-        : `Are you sure you want to remove ACLs: \n ${entriesText(entries)}\n from resource filter ${pattern}? (y/n)`;
-    if (!options.has('force') && !(await isConfirmed(question))) continue;
-    await deleteEntries(admin, { resource, entries });
-  }
+  for (const one of options.has('force') ? acls : await selectConfirmed(acls))
+    await deleteEntries(admin, one);
 }
 
 /** Deletes the entries, or all ACLs of the resource if there are no entries. Returns the number of deleted ACLs. */
@@ -237,14 +230,29 @@ export async function deleteEntries(admin: Admin, acls: ResourceAcls): Promise<n
   return deleted.length;
 }
 
-async function isConfirmed(question: string): Promise<boolean> {
-  printLine(question);
+/** Asks for each resource. One reader takes all answers, because a pipe may deliver them at once. */
+async function selectConfirmed(acls: readonly ResourceAcls[]): Promise<ResourceAcls[]> {
   const lines = createInterface({ input: process.stdin });
+  const answers = lines[Symbol.asyncIterator]();
+  const confirmed: ResourceAcls[] = [];
   try {
-    return (await lines.question('')).trim().toLowerCase() === 'y';
+    for (const one of acls) {
+      printLine(removalQuestion(one));
+      const { done, value } = await answers.next();
+      if (done) throw new UserError('the input has no answer, so nothing was removed: add --force');
+      if (value.trim().toLowerCase() === 'y') confirmed.push(one);
+    }
+    return confirmed;
   } finally {
     lines.close();
   }
+}
+
+function removalQuestion({ resource, entries }: ResourceAcls): string {
+  const pattern = `\`${resourceText(resource, 'ResourcePatternFilter')}\``;
+  return entries.length === 0
+    ? `Are you sure you want to delete all ACLs for resource filter ${pattern}? (y/n)`
+    : `Are you sure you want to remove ACLs: \n ${entriesText(entries)}\n from resource filter ${pattern}? (y/n)`;
 }
 
 async function list(admin: Admin, options: ToolOptions): Promise<void> {

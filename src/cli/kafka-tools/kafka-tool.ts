@@ -90,6 +90,9 @@ function checkEffects(
   });
   if (idle.length === 0) return;
   if (subcommands !== undefined) throw new UsageError(`unrecognized arguments: '--${idle[0]}'`);
+  // Kafka's consumer and share group tools ignore this option, and delete. The message is that of its streams tool.
+  if (idle.includes('dry-run') && actions.some((it) => /^delete(?:-offsets)?$/.test(it)))
+    throw new UsageError('Only Option [reset-offsets] accepts [execute] or [dry-run]');
   printNote(`ignored (no effect): --${idle.join(', --')}`);
 }
 

@@ -23,36 +23,45 @@ export async function resetStreamsOffsets(
       printActiveGroup(groupId, state);
       continue;
     }
-    resets.push(...(await resetOne(admin, groupId, options)));
+    const own = await resetOne(admin, groupId, options);
+    // Without its state, an application whose offsets were not reset would compute wrong results.
+    if (own === null) continue;
+    resets.push(...own);
     if (options.has('execute') && state === 'Empty') await deleteTopics(admin, groupId, options);
   }
   if (options.has('export')) printCsv(resets, options.all('group').length !== 1);
   else printResets(resets, groupIds.length > 0);
 }
 
-async function resetOne(admin: Admin, groupId: string, options: ToolOptions): Promise<Reset[]> {
+/** Returns null if the reset was refused. */
+async function resetOne(
+  admin: Admin,
+  groupId: string,
+  options: ToolOptions,
+): Promise<Reset[] | null> {
   const target = resetOptions(options);
   if (options.has('from-file')) return runReset(admin, [groupId], target);
   const topic = options.has('all-input-topics')
     ? await committedInputs(admin, groupId)
     : await findCommitted(admin, groupId, options.all('input-topic'));
+  if (topic === null) return null;
   return topic.length === 0 ? [] : runReset(admin, [groupId], { ...target, topic });
 }
 
 /**
  * Returns `topics` if the group has a committed offset for each of their partitions. Otherwise it prints an error and
- * returns an empty list.
+ * returns null.
  */
 async function findCommitted(
   admin: Admin,
   groupId: string,
   topics: readonly string[],
-): Promise<readonly string[]> {
+): Promise<readonly string[] | null> {
   const committed = await admin.groups.offsetsByTopic(groupId);
   for (const [topic, partitions] of await resolvePartitions(admin, topics)) {
     if (partitions.every((partition) => committed.get(topic)?.has(partition))) continue;
     printLine(`\nError: One or more topics are not part of the group '${groupId}'.`);
-    return [];
+    return null;
   }
   return topics;
 }
