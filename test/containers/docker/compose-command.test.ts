@@ -1,0 +1,131 @@
+/** Tests what `odradek compose` hands to Docker. The test answers in place of the program `docker`, and records its calls. */
+import childProcess from 'node:child_process';
+import { EventEmitter } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
+import { join } from 'node:path';
+import { afterEach, expect, it, vi } from 'vitest';
+import { runCompose } from '../../../src/cli/compose/run-compose.ts';
+import { runCommand } from '../../cli/run-command.ts';
+import { temporaryDirectory } from '../../support/run.js';
+
+type Docker = {
+  /** The stopped containers of the project `shop`, as `docker ps` prints them. */
+  readonly stopped?: string;
+  readonly isFileInvalid?: boolean;
+  readonly dotEnv?: string;
+};
+type Outcome = { commands: string[]; generated: string; error: string };
+
+const REAL = 'shop-kafka-1\tconfluentinc/cp-kafka\tkafka\t\n';
+const OURS = 'shop-kafka-1\tours\tkafka\tconfluentinc/cp-kafka\n';
+const SERVICES = {
+  kafka: { image: 'confluentinc/cp-kafka', volumes: ['data:/var/lib/kafka/data'] },
+  db: { image: 'postgres' },
+};
+
+afterEach(() => {
+  vi.restoreAllMocks();
+  vi.unstubAllEnvs();
+  syncBuiltinESMExports();
+});
+
+function answerTo(args: readonly string[], { stopped = '' }: Docker): string {
+  if (args[0] === 'compose') return '2.40.0\n';
+  if (args[0] === 'version') return 'linux/amd64\n';
+  const isListed = ['ps', '--all', 'label=com.docker.compose.project=shop'].every((it) =>
+    args.includes(it),
+  );
+  return isListed ? stopped : '';
+}
+
+/** Returns the commands that Compose was given, without their global options, and the generated file. */
+async function compose(line: string, docker: Docker = {}): Promise<Outcome> {
+  const directory = temporaryDirectory('project');
+  const file = join(directory, 'compose.yaml');
+  writeFileSync(file, JSON.stringify({ services: SERVICES }));
+  writeFileSync(join(directory, '.env'), docker.dotEnv ?? '');
+  const outcome: Outcome = { commands: [], generated: '', error: '' };
+  const execFile = (_: string, args: string[], __: object, done: (...all: unknown[]) => void) =>
+    done(null, answerTo(args, docker), '');
+  const spawn = (_: string, args: string[]): EventEmitter => {
+    const [, project, ...others] = args.filter((it) => !it.startsWith('--env-file='));
+    const [own, generated = '', ...command] = others;
+    if (project !== '--project-name=shop' || own !== `--file=${file}`)
+      outcome.commands.push(`in another project: ${args.join(' ')}`);
+    outcome.commands.push(command.join(' '));
+    outcome.generated = readFileSync(generated.slice('--file='.length), 'utf8');
+    const child = new EventEmitter();
+    setImmediate(() => child.emit('exit', docker.isFileInvalid ? 15 : 0, null));
+    return child;
+  };
+  vi.stubEnv('ODRADEK_KEEP', undefined);
+  vi.spyOn(childProcess, 'execFile').mockImplementation(execFile as never);
+  vi.spyOn(childProcess, 'spawn').mockImplementation(spawn as never);
+  vi.spyOn(process, 'exit').mockImplementation((code) => {
+    throw new Error(`exit ${code}`);
+  });
+  syncBuiltinESMExports();
+  const words = ['-f', file, '-p', 'shop', '--image', 'ours', ...line.split(' ')];
+  await runCommand(words, [], runCompose).catch((error: Error) => {
+    outcome.error = error.message;
+  });
+  return outcome;
+}
+
+it.each<[string, Docker, string]>([
+  ['up -d', { stopped: REAL }, "may hold real Kafka's data"],
+  ['down', { stopped: OURS + REAL }, "may hold real Kafka's data"],
+  ['exec kafka true', { stopped: REAL }, "may hold real Kafka's data"],
+  ['--keep kafka down -v', {}, 'would delete the data of the real broker'],
+  ['down -v', { dotEnv: 'ODRADEK_KEEP=db,kafka' }, 'would delete the data of the real broker'],
+  ['--file - down -v', {}, '--file - is not supported'],
+])('odradek compose %s with %j does not run Compose', async (line, docker, reason) => {
+  expect(await compose(line, docker)).toMatchObject({
+    commands: [],
+    error: expect.stringContaining(reason),
+  });
+});
+
+it.each<[string, Docker, string[], number]>([
+  ['up -d', { stopped: OURS }, ['up -d'], 0],
+  ['logs', { stopped: REAL }, ['logs'], 0],
+  ['down', {}, ['down'], 0],
+  ['down -v db', {}, ['config --quiet db', 'down -v db'], 0],
+  ['down -v', { isFileInvalid: true }, ['config --quiet'], 15],
+  ['down', { isFileInvalid: true, dotEnv: 'COMPOSE_PROJECT_NAME=real' }, ['config --quiet'], 15],
+])(
+  'odradek compose %s with %j runs %j, and exits with %i',
+  async (line, docker, commands, code) => {
+    expect(await compose(line, docker)).toMatchObject({ commands, error: `exit ${code}` });
+  },
+);
+
+it.each([
+  ['down -v', true],
+  ['down', true],
+  ['up', false],
+])(
+  "for %s, the generated file hides Kafka's volume, and makes it external: %s",
+  async (line, is) => {
+    const { generated } = await compose(line);
+    expect(generated).toContain('{"type":"tmpfs","target":"/var/lib/kafka/data"}');
+    expect(generated.includes('"data": !override {external: true}')).toBe(is);
+  },
+);
+
+it.each(['down -v', 'rm -f', 'up'])(
+  'without a Compose file, %s does not reach a project by its name alone',
+  async (line) => {
+    const spawn = vi.spyOn(childProcess, 'spawn').mockImplementation(() => {
+      throw new Error('Compose was run');
+    });
+    vi.spyOn(childProcess, 'execFile').mockImplementation(spawn as never);
+    vi.stubEnv('COMPOSE_FILE', undefined);
+    syncBuiltinESMExports();
+    const words = ['--project-directory', temporaryDirectory('empty'), '-p', 'shop'];
+    await expect(runCompose([...words, ...line.split(' ')])).rejects.toThrow(
+      'there is no compose.yaml',
+    );
+  },
+);
