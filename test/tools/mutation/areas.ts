@@ -80,7 +80,46 @@ export const AREAS: readonly Area[] = [
     tests: /^test\/(http|rest|services)\//,
   },
   { name: 'audit', folder: 'testing/audit', sources: /./, tests: /^test\/testing\/audit\// },
+  // A child process runs the normal build, so the next areas omit the code and the tests that need one.
+  {
+    name: 'containers',
+    folder: '.',
+    sources: /^(containers\/(?!shell|testcontainers)|cli\/compose\/run-compose)/,
+    tests: /^test\/containers\/(image\/|docker\/|stack\/|compose\/(?!stack|child-processes))/,
+  },
+  {
+    name: 'start',
+    folder: '.',
+    sources: /^(start\/(?!children|detached)|cli\/start\/fresh-data)/,
+    tests:
+      /^test\/(start\/(?!entry-points|fake-next-tick|imports|library-cache)|cli\/project\/project\.)/,
+  },
+  {
+    name: 'commands',
+    folder: '.',
+    sources: oneOf(
+      /^cli\/(access|groups|partitions|records|topics)\//,
+      /^cli\/(mirror\/resend|schemas\/schemas)\./,
+      /^cli\/kafka-tools\/(acl|groups\/|topic|records\/delete-records)/,
+      /^client\/(copy\/|admin\/offset-resets)/,
+    ),
+    tests: oneOf(
+      /^test\/cli\/(admin-commands|commands|destructive-commands|kafka-tools|partitions|resend)/,
+      /^test\/cli\/((share-|streams-)?group|schemas\.|schema-deletion)/,
+      /^test\/cli\/(consume|produce|record-|input-lines|share-consume|exact-exports)/,
+    ),
+  },
+  {
+    name: 'verdict',
+    folder: 'testing',
+    sources: /^(verdict|run\/search)\//,
+    tests: /^test\/testing\/(verdict|run|audit)\//,
+  },
 ];
+
+function oneOf(...patterns: RegExp[]): RegExp {
+  return new RegExp(patterns.map(({ source }) => source).join('|'));
+}
 
 function filesBelow(folder: string): string[] {
   return readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })

@@ -21,7 +21,7 @@ export function buildInstrumented(
   const header = `import { switches as $mutants } from "${new URL('switches.js', import.meta.url)}";`;
   const copy = realpathSync(temporaryDirectory('mutants'));
   copyFileSync(join(root, 'package.json'), join(copy, 'package.json'));
-  for (const name of ['bin', 'config', 'node_modules', 'src'])
+  for (const name of ['bin', 'config', 'docker', 'node_modules', 'src'])
     symlinkSync(join(root, name), join(copy, name));
   compileSources(copy, (name) => texts[`src/${name}`] && header + texts[`src/${name}`]);
   symlinkSync(join(root, 'dist/bundle'), join(copy, 'dist/bundle'));
