@@ -2,11 +2,11 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import type { OptionValues } from 'commander';
-import { UserError } from '../../base/user-error.ts';
 import { logPath } from '../../start/detached/control-files.ts';
 import { spawnDetached } from '../../start/detached/spawn-detached.ts';
 import { printNote } from '../output.ts';
 import { printAnnouncement } from '../start/announce.ts';
+import { startupError } from '../start/startup-error.ts';
 import { parseUser } from '../user-argument.ts';
 import { problemsIn, readableLine } from './log-lines.ts';
 
@@ -19,7 +19,7 @@ export async function startDetached(
   const announcement = await spawnDetached({ settings, options, env });
   if ('exit' in announcement) {
     const reason = announcement.log.split('\n').map(readableLine).join('\n');
-    throw new UserError(`the broker did not start (${announcement.exit})\n${reason}`.trimEnd());
+    throw startupError(options, announcement.exit, reason);
   }
   const { pid, warnings, connectUrl, caFile } = announcement;
   if (connectUrl !== undefined) {

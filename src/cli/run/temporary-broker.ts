@@ -4,7 +4,6 @@
  */
 import type { ChildProcess } from 'node:child_process';
 import type { OptionValues } from 'commander';
-import { UserError } from '../../base/user-error.ts';
 import { exitText } from '../../platform/process/exit-text.ts';
 import type { Announcement } from '../../start/addresses.ts';
 import {
@@ -15,6 +14,7 @@ import {
 } from '../../start/children/spawn-start.ts';
 import { printNote } from '../output.ts';
 import { runsConnect } from '../start/broker-options.ts';
+import { startupError } from '../start/startup-error.ts';
 
 const LOG_CHARS_MAX = 8 * 1024;
 
@@ -28,8 +28,10 @@ export class TemporaryBroker {
   /** The client properties for a Compose stack, whose published listeners may require credentials. */
   adminClient: ReadonlyMap<string, string> | undefined;
   private readonly child: ChildProcess;
+  private readonly options: OptionValues;
 
   constructor(options: OptionValues, showsLog: boolean) {
+    this.options = options;
     this.child = spawnStart({
       options: withTemporaryDefaults(options),
       args: ['--with-stdin'],
@@ -59,7 +61,7 @@ export class TemporaryBroker {
   async ready(): Promise<Announcement> {
     const announcement = await announcementOf(this.child);
     if (announcement !== null) return announcement;
-    throw new UserError(`the broker did not start (${await this.ended})\n${this.log}`.trimEnd());
+    throw startupError(this.options, await this.ended, this.log);
   }
 
   async stop(): Promise<void> {

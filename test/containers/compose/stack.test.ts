@@ -298,6 +298,14 @@ it.each([
   },
 );
 
+it('`run` does not blame the broker for a failed set-up script', async () => {
+  const directory = project({ init: { image, command: ['sh', '-c', 'exit 3'] } });
+  const { output } = await resultOf(
+    odradek(directory, 'run', '--compose', '--', process.execPath, '-v'),
+  );
+  expect(output).toMatch(/the Compose stack did not start .*\n.*the service init/s);
+});
+
 it("the console asks for a login on a cluster with SASL, and does not replace a UI's own login", async () => {
   const environment = {
     ...kafka.environment,
