@@ -203,7 +203,7 @@ export class BrokerFaults implements FaultPort {
     if (seen !== undefined) {
       this.seenByTicket.delete(ticket);
       const fetched = fetchedPartitions(seen, answer);
-      this.triggers.beforeResponse(seen, fetched);
+      this.triggers.beforeResponse(seen, fetched, answer);
       if (fetched.length > 0 && !this.planByTicket.has(ticket))
         this.meetRecords(seen, ticket, fetched);
     }

@@ -177,10 +177,12 @@ const FAULT_SCHEMAS: Properties = {
     {
       isIncomplete: described(FLAG, 'The fault did not reach the application'),
       isPending: described(FLAG, 'The fault has steps left'),
+      isPartial: described(FLAG, 'For redeliver: some later records were not repeated'),
       reader: described(TEXT, 'The topic, a space, and the group id'),
       topic: described(TEXT, 'For failWrite: the topic of the refused write'),
       isSource: described(FLAG, 'For failWrite: the write follows no read'),
       isResent: described(FLAG, 'For failWrite: the refused record was sent again'),
+      awaitedMs: described(WHOLE_NUMBER, 'For failWrite: how long a client waited for the record'),
       inserted: objectOf({ partition: WHOLE_NUMBER, offset: WHOLE_NUMBER }),
       isLooping: described(FLAG, 'For badRecord: the group fetches the record again and again'),
       heldMs: WHOLE_NUMBER,

@@ -15,6 +15,7 @@ import { Redeliver } from '../chaos/application/redeliver.ts';
 import { RetriedInput } from '../chaos/application/retried-input.ts';
 import { SecondMember } from '../chaos/application/second-member.ts';
 import { SlowAck } from '../chaos/application/slow-ack.ts';
+import { SourceWrite } from '../chaos/application/source-write.ts';
 import { Withhold, WithholdLater } from '../chaos/application/withhold.ts';
 import { WriteOutage } from '../chaos/application/write-outage.ts';
 import { Chaos } from '../chaos/chaos.ts';
@@ -87,7 +88,7 @@ function newChaos(
     case 'restart':
       return new Chaos(faults, aim ?? new ChaosSchedule(seed, only));
     case 'refuse':
-      return new FailWrite(context);
+      return fault.isSource ? new SourceWrite(context) : new FailWrite(context);
     case 'outage':
       return new WriteOutage(context);
     case 'insert':

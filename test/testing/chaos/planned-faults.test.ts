@@ -3,10 +3,11 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { Client } from '../../../src/client/client.ts';
 import { Consumer } from '../../../src/client/consumer/consumer.ts';
+import type { ConsumerOptions } from '../../../src/client/consumer/consumer-options.ts';
 import { Producer } from '../../../src/client/producer/producer.ts';
 import type { DecodedRecord } from '../../../src/protocol/records/decode-batch.ts';
 import { TestingClient } from '../../../src/testing/api/testing-client.ts';
-import { LaterRounds, mergeRounds } from '../../../src/testing/chaos/application/later-rounds.ts';
+import { LaterRounds } from '../../../src/testing/chaos/application/later-rounds.ts';
 import { type Fault, kindOf, LATER_ROUNDS_MAX } from '../../../src/testing/verdict/faults/fault.ts';
 import { formOf } from '../../../src/testing/verdict/faults/fault-form.ts';
 import type { ChaosFault } from '../../../src/testing/verdict/faults/fault-text.ts';
@@ -14,7 +15,12 @@ import { until } from '../../support/until.js';
 import { brokerWithApi } from '../launch-with-api.ts';
 
 /** Starts a broker with a fault at one stream, and a client whose group `billing` reads `topic`. */
-async function start(fault: Fault, stream: string, topic: string = 'orders') {
+async function start(
+  fault: Fault,
+  stream: string,
+  topic: string = 'orders',
+  options: ConsumerOptions = { groupProtocol: 'consumer' },
+) {
   const broker = await brokerWithApi({
     overrides: new Map([['offsets.topic.num.partitions', '1']]),
   });
@@ -31,8 +37,8 @@ async function start(fault: Fault, stream: string, topic: string = 'orders') {
   onTestFinished(() => client.close());
   const consumer = new Consumer(client, {
     groupId: 'billing',
-    groupProtocol: 'consumer',
     offsetReset: 'earliest',
+    ...options,
   });
   onTestFinished(() => consumer.close());
   const send = async (to: string, retryMs: number = 30_000) => {
@@ -134,26 +140,77 @@ it('a write that follows no read is refused once, and its retry is noticed', asy
   expect(await faults()).toMatchObject([{ isSource: true, isResent: true }]);
 });
 
+it('after a refused write that follows no read, a fetch counts as waiting, and delays no shutdown', async () => {
+  const { consumer, send, subscribe, faults } = await start(
+    { type: 'refuse', count: 1, isSource: true },
+    'orders shop',
+  );
+  await expect(send('orders')).rejects.toThrow();
+  expect((await faults()).map((it) => it.awaitedMs)).toEqual([undefined]);
+  subscribe();
+  const awaitedBeyond = (ms: number) =>
+    until('a further fetch', 30_000, async () => {
+      await consumer.poll(60_000);
+      const { awaitedMs = 0 } = (await faults())[0]!;
+      return awaitedMs > ms && awaitedMs;
+    });
+  await awaitedBeyond(await awaitedBeyond(0));
+});
+
+it.each([
+  ['after', undefined],
+  ['during', true],
+])('a record that arrives %s the repeat of an earlier one', async (moment, isPartial) => {
+  const { consumer, send, subscribe, read, commit, faults } = await start(
+    { type: 'rewind', timing: 'heartbeat', evicts: true, isLater: true },
+    'orders billing',
+    'orders',
+    { heartbeatIntervalMs: 100 },
+  );
+  const untilRepeated = (offset: number) =>
+    until(`the repeat from offset ${offset}`, 30_000, async () => {
+      await consumer.poll(50);
+      const [fault] = await faults();
+      return !fault!.isPending && fault!.text.includes(`again from offset ${offset}`);
+    });
+  await send('orders');
+  subscribe();
+  await read(1);
+  await commit(1);
+  await send('orders');
+  await read(1);
+  if (moment === 'during') await send('orders');
+  await untilRepeated(1);
+  if (moment === 'after') {
+    await commit(2);
+    await send('orders');
+    await untilRepeated(2);
+  }
+  expect((await faults()).map((it) => it.isPartial)).toEqual([isPartial]);
+});
+
 it('each later delivery of new records is a round, up to a limit that the report names', () => {
   const gaps: string[] = [];
   const rounds = new LaterRounds((gap) => gaps.push(gap));
   const plan = { id: 'point-1', position: 1, variant: 0 } as const;
-  const beginsRound = (offset: number): boolean =>
-    rounds.takeDelivery(plan, 'orders', new Map([['orders-0', offset]])) !== null;
+  const beginsRound = (end: number): boolean =>
+    rounds.takeDelivery(plan, 'orders', new Map([['orders-0', end]]), false) !== null;
+  const isPartial = () => rounds.merge([{ id: 'point-1/1' } as ChaosFault])[0]!.isPartial;
   expect(rounds.takeWrite('orders')).toBe(false);
-  expect([0, 0, 1, 1, 0, 3].map(beginsRound)).toEqual([false, false, true, false, false, true]);
+  expect([1, 1, 2, 2, 1, 4].map(beginsRound)).toEqual([false, false, true, false, false, true]);
   expect(rounds.takeWrite('orders')).toBe(true);
-  expect(gaps).toEqual([]);
-  const further = Array.from({ length: LATER_ROUNDS_MAX }, (_, at) => 4 + at);
+  expect([gaps, isPartial()]).toEqual([[], undefined]);
+  const further = Array.from({ length: LATER_ROUNDS_MAX }, (_, at) => 5 + at);
   expect(further.filter(beginsRound)).toHaveLength(LATER_ROUNDS_MAX - 2);
   expect(gaps[0]).toContain('later deliveries of orders');
+  expect(isPartial()).toBe(true);
 });
 
 it('the rounds of a stream reach only as far as the least of them', () => {
   const reachOf = (...rounds: Partial<ChaosFault>[]) =>
-    mergeRounds(rounds.map((it, at) => ({ id: `point-1/${at}`, ...it }) as ChaosFault)).map(
-      ({ id, reach, isIncomplete }) => [id, reach ?? isIncomplete],
-    );
+    new LaterRounds(() => {})
+      .merge(rounds.map((it, at) => ({ id: `point-1/${at}`, ...it }) as ChaosFault))
+      .map(({ id, reach, isIncomplete }) => [id, reach ?? isIncomplete]);
   expect(reachOf({ reach: 'settled' }, { reach: 'committed' })).toEqual([['point-1', 'committed']]);
   expect(reachOf({ reach: 'settled' }, { isIncomplete: true })).toEqual([['point-1', 'fetched']]);
   expect(reachOf({ isIncomplete: true })).toEqual([['point-1', true]]);

@@ -309,6 +309,7 @@ const losesRows =
     !!form?.isSource && { writers: [], fault: { isSource: true }, ...result };
 const FED = { writers: [FEEDER] };
 const WAITS = { ...fails, durationMs: 20_000 };
+const AWAITED = { fault: { isSource: true, awaitedMs: 4500 } };
 const BAD = { kinds: ['badRecord'] };
 const COMMITTED = { fault: { reach: 'committed' } };
 const FETCHED = { fault: { reach: 'fetched' } };
@@ -341,6 +342,9 @@ it.each<[string, Script, Record<string, unknown>, number, string]>([
   ['a relay that repeats the write', losesRows({ fault: { isSource: true, isResent: true } }), RELAY, 0, '4 of 4 points'],
   ['a test that fails at once when its input is refused', losesRows(fails), FED, 0, 'the command failed at once'],
   ['a test that waits for a refused record', losesRows(WAITS), FED, 0, 'QUESTION writeNotRetried'],
+  ['such a test, which may have sent that record itself', losesRows(WAITS), FED, 0, "A client reads that topic, so the write may be a test's own input"],
+  ['a test that waits for that record as long as it usually takes to shut down', losesRows({ ...fails, ...AWAITED }), FED, 0, 'QUESTION writeNotRetried'],
+  ['a later delivery that was not repeated', ({ form }) => !!form?.isLater && { fault: { isPartial: true } }, SHARED_GROUP, 0, 'incomplete: a repeat of every later delivery (redeliver), for group billing on orders: some records were not repeated'],
   ['a consumer that skips bad records', atBadRecord(COMMITTED), BAD, 0, '4 of 4 points in 5 runs'],
   ['a consumer that stops at a bad record', atBadRecord({ ...WAITS, ...FETCHED }), BAD, 1, 'RISK consumerStuck'],
   ['that consumer, whose record is not its own', atBadRecord({ ...WAITS, ...FETCHED }), BAD, 1, 'the check has inserted a bad record'],

@@ -1,6 +1,7 @@
 /** What the opt-in kinds of chaos share: one fault for each stream of requests, and the rules that carry it out. */
 
 import { setMaxListeners } from 'node:events';
+import type { QueuedResponse } from '../../../broker/node/response-queue.ts';
 import { sleep } from '../../../platform/timers.ts';
 import { isApplication } from '../../../protocol/client-kind.ts';
 import { endOfTick } from '../../faults/events/cluster-events.ts';
@@ -80,7 +81,11 @@ export abstract class ApplicationChaos implements Trigger {
     return event === undefined ? [] : [event];
   }
 
-  beforeResponse(_seen: SeenRequest, _fetched: readonly FetchedPartition[]): void {}
+  beforeResponse(
+    _seen: SeenRequest,
+    _fetched: readonly FetchedPartition[],
+    _answer: QueuedResponse,
+  ): void {}
 
   /** Returns the event that the request must wait for, if any. */
   protected abstract onRequest(seen: SeenRequest): Promise<unknown> | undefined;

@@ -3,6 +3,11 @@
  * each delivery of new records after the first one is a round, which gets a fault of its own.
  */
 import { groupBy } from '../../../base/collections/maps.ts';
+import type { QueuedResponse } from '../../../broker/node/response-queue.ts';
+import { topicPartitionKey } from '../../../client/partition-offsets.ts';
+import type { FetchResponse } from '../../../protocol/generated/fetch.ts';
+import { endOffsetOf } from '../../../protocol/records/end-offset.ts';
+import { partitionNameOf } from '../../audit/watch.ts';
 import { partitionsOf, type SeenRequest } from '../../faults/seen-request.ts';
 import type { ApplicationPlan } from '../../verdict/faults/chaos-kinds.ts';
 import { LATER_ROUNDS_MAX, scopeOf } from '../../verdict/faults/fault.ts';
@@ -13,8 +18,13 @@ import type { ChaosContext } from './application-chaos.ts';
 const REACHES = ['fetched', 'committed', 'settled'] as const;
 const ROUND_SEPARATOR = '/';
 
-/** `offsets` has the start of the latest round in each partition. */
-type Stream = { roundCount: number; readonly offsets: Map<string, number> };
+type Stream = {
+  roundCount: number;
+  /** Whether a later delivery of new records has begun no round. */
+  isPartial: boolean;
+  /** The offset after the records that each partition has delivered so far. */
+  readonly ends: Map<string, number>;
+};
 
 export class LaterRounds {
   private readonly streams: Map<string, Stream> = new Map();
@@ -26,24 +36,30 @@ export class LaterRounds {
     this.onGap = onGap;
   }
 
-  /** Returns the plan of the round that a delivery from `offsets` begins, or null if it begins none. */
+  /**
+   * Returns the plan of the round that a delivery up to `ends` begins, or null if it begins none. A group has one round
+   * at a time, so new records get none while it `isRewinding`, even if they share a response with the repeat.
+   */
   takeDelivery(
     plan: ApplicationPlan,
     topic: string,
-    offsets: ReadonlyMap<string, number>,
+    ends: ReadonlyMap<string, number>,
+    isRewinding: boolean,
   ): ApplicationPlan | null {
     const stream = this.streams.get(plan.id);
     if (stream === undefined) {
-      this.streams.set(plan.id, { roundCount: 0, offsets: new Map(offsets) });
+      this.streams.set(plan.id, { roundCount: 0, isPartial: false, ends: new Map(ends) });
       this.writeCounts.set(topic, this.writeCounts.get(topic) ?? 0);
       return null;
     }
-    const fresh = [...offsets].filter(([name, it]) => it > (stream.offsets.get(name) ?? -1));
+    const fresh = [...ends].filter(([name, it]) => it > (stream.ends.get(name) ?? -1));
     if (fresh.length === 0) return null;
-    for (const [name, offset] of fresh) stream.offsets.set(name, offset);
-    if (++stream.roundCount <= LATER_ROUNDS_MAX)
+    for (const [name, end] of fresh) stream.ends.set(name, end);
+    if (!isRewinding && ++stream.roundCount <= LATER_ROUNDS_MAX)
       return { ...plan, id: `${plan.id}${ROUND_SEPARATOR}${stream.roundCount}` };
-    this.onGap(`only the first ${LATER_ROUNDS_MAX} later deliveries of ${topic} were repeated`);
+    stream.isPartial = true;
+    if (!isRewinding)
+      this.onGap(`only the first ${LATER_ROUNDS_MAX} later deliveries of ${topic} were repeated`);
     return null;
   }
 
@@ -54,25 +70,47 @@ export class LaterRounds {
     this.writeCounts.set(topic, count + 1);
     return true;
   }
+
+  /** Lists the rounds of each stream as one fault. It has arrived if any round has, and reaches as far as the least of them. */
+  merge(rounds: readonly ChaosFault[]): ChaosFault[] {
+    return [...groupBy(rounds, ({ id }) => id.split(ROUND_SEPARATOR)[0]!)].map(([id, own]) => {
+      const arrived = own.filter((it) => !it.isIncomplete);
+      const isPending = own.some((it) => it.isPending) || undefined;
+      if (arrived.length === 0) return { ...own[0]!, id, isPending };
+      return {
+        ...arrived[0]!,
+        id,
+        isPending,
+        isPartial: this.streams.get(id)?.isPartial || undefined,
+        text: arrived.map(({ text }) => text).join(' '),
+        reach: REACHES.find((it) => own.some(({ reach = 'fetched' }) => reach === it))!,
+        heldMs: Math.max(...arrived.map(({ heldMs = 0 }) => heldMs)),
+        mayHaveStopped: own.some((it) => it.mayHaveStopped),
+        mayChangeBatches: own.some((it) => it.mayChangeBatches),
+      };
+    });
+  }
 }
 
-/** Lists the rounds of each stream as one fault. It has arrived if any round has, and reaches as far as the least of them. */
-export function mergeRounds(rounds: readonly ChaosFault[]): ChaosFault[] {
-  return [...groupBy(rounds, ({ id }) => id.split(ROUND_SEPARATOR)[0]!)].map(([id, own]) => {
-    const arrived = own.filter((it) => !it.isIncomplete);
-    const isPending = own.some((it) => it.isPending) || undefined;
-    if (arrived.length === 0) return { ...own[0]!, id, isPending };
-    return {
-      ...arrived[0]!,
-      id,
-      isPending,
-      text: arrived.map(({ text }) => text).join(' '),
-      reach: REACHES.find((it) => own.some(({ reach = 'fetched' }) => reach === it))!,
-      heldMs: Math.max(...arrived.map(({ heldMs = 0 }) => heldMs)),
-      mayHaveStopped: own.some((it) => it.mayHaveStopped),
-      mayChangeBatches: own.some((it) => it.mayChangeBatches),
-    };
-  });
+/** Returns the offset after the last record that a Fetch response delivers, for each partition of a topic. */
+export function deliveredEnds(
+  seen: SeenRequest,
+  answer: QueuedResponse,
+  topic: string,
+): Map<string, number> {
+  const { responses = [] } = (
+    answer.kind === 'response' ? answer.response : {}
+  ) as Partial<FetchResponse>;
+  return new Map(
+    responses.flatMap((data) =>
+      data.partitions.flatMap(({ partitionIndex, records }) => {
+        const name = partitionNameOf(seen.node, data, partitionIndex);
+        return name.topic === topic
+          ? [[topicPartitionKey(name), endOffsetOf(records)] as const]
+          : [];
+      }),
+    ),
+  );
 }
 
 /** Selects the writes of input that a control delays: the first to each topic, or with `isLater`, those after it. */

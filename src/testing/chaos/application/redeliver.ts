@@ -4,6 +4,7 @@
  */
 import { groupBy } from '../../../base/collections/maps.ts';
 import { RecentItems } from '../../../base/collections/recent-items.ts';
+import type { QueuedResponse } from '../../../broker/node/response-queue.ts';
 import { topicPartitionKey } from '../../../client/partition-offsets.ts';
 import { nowMs } from '../../../platform/real-time.ts';
 import { ApiKey } from '../../../protocol/api-keys.ts';
@@ -28,7 +29,7 @@ import { byAssignment, byLookup } from '../../verdict/model/attribution.ts';
 import { looksUpOffsets } from '../offset-lookup.ts';
 import { GROUP_API_KEYS, GroupChaos, SLOWED_MS_MAX, SLOWED_RESPONSE_MS } from './group-chaos.ts';
 import { LastRecord } from './last-record.ts';
-import { LaterRounds, mergeRounds } from './later-rounds.ts';
+import { deliveredEnds, LaterRounds } from './later-rounds.ts';
 
 const PARTITIONS_MAX = 10_000;
 /** A member that still fetches this long after a repeat has had time to handle it. */
@@ -80,18 +81,22 @@ export class Redeliver extends GroupChaos {
     : null;
   private hasTransactions: boolean = false;
 
-  override beforeResponse(seen: SeenRequest, fetched: readonly FetchedPartition[]): void {
+  override beforeResponse(
+    seen: SeenRequest,
+    fetched: readonly FetchedPartition[],
+    answer: QueuedResponse,
+  ): void {
     if (fetched.length === 0 || seen.api.key !== ApiKey.Fetch || !isApplication(seen)) return;
     // A seed cannot know yet whether this group commits in transactions.
     if (this.hasTransactions && this.context.aim === null) return;
     for (const membership of findMemberships(this.faults.events.brokers, {}, { seen, fetched })) {
       for (const [topic, partitions] of groupBy(fetched, (it) => it.topic))
-        this.onDelivery(seen, membership, topic, partitions);
+        this.onDelivery(seen, membership, topic, partitions, answer);
     }
   }
 
   override list(): ChaosFault[] {
-    return this.later === null ? super.list() : mergeRounds(super.list());
+    return this.later?.merge(super.list()) ?? super.list();
   }
 
   protected override holdsAckOf(topic: string): boolean {
@@ -107,18 +112,23 @@ export class Redeliver extends GroupChaos {
     membership: Membership,
     topic: string,
     fetched: readonly FetchedPartition[],
+    answer: QueuedResponse,
   ): void {
     const { groupId } = membership.group;
     const stream = this.streamOf(groupId, topic);
     const own = this.planOf(stream);
-    if (own === null || this.injected.has(own.id) || this.rewinds.has(groupId)) return;
+    if (own === null || this.injected.has(own.id)) return;
+    const isRewinding = this.rewinds.has(groupId);
+    const plan =
+      this.later === null
+        ? own
+        : this.later.takeDelivery(own, topic, deliveredEnds(seen, answer, topic), isRewinding);
+    if (plan === null || isRewinding) return;
     const offsets = new Map(
       fetched
         .map(topicPartitionKey)
         .map((it) => [it, this.positions.find(`${it} ${seen.clientId}`)?.offset ?? Infinity]),
     );
-    const plan = this.later === null ? own : this.later.takeDelivery(own, topic, offsets);
-    if (plan === null) return;
     const { fault } = this.context;
     if (fault.type === 'split') {
       if (this.later !== null || this.next(stream)) this.withholdLast(seen, topic, fault.delayMs);

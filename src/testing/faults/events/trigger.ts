@@ -1,4 +1,5 @@
 /** The interface through which the traffic of clients causes events. */
+import type { QueuedResponse } from '../../../broker/node/response-queue.ts';
 import type { FetchedPartition, SeenRequest } from '../seen-request.ts';
 
 /** Both methods run inside a broker's tick, where they may read the brokers but not change them. */
@@ -11,5 +12,9 @@ export interface Trigger {
    */
   beforeRequest(seen: SeenRequest): readonly Promise<unknown>[];
   /** Sees a request when its response is ready, before any fault changes that response. */
-  beforeResponse(seen: SeenRequest, fetched: readonly FetchedPartition[]): void;
+  beforeResponse(
+    seen: SeenRequest,
+    fetched: readonly FetchedPartition[],
+    answer: QueuedResponse,
+  ): void;
 }

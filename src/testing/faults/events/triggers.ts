@@ -1,5 +1,6 @@
 /** Shows the traffic of all brokers to the triggers, and holds a request until the events that it caused have happened. */
 import type { Requester } from '../../../broker/connections/request-context.ts';
+import type { QueuedResponse } from '../../../broker/node/response-queue.ts';
 import type { WaitingRequest } from '../../../broker/server/fault-port.ts';
 import { decodeWaiting, type FetchedPartition, type SeenRequest } from '../seen-request.ts';
 import type { ClusterEvents } from './cluster-events.ts';
@@ -42,7 +43,11 @@ export class Triggers {
     return true;
   }
 
-  beforeResponse(seen: SeenRequest, fetched: readonly FetchedPartition[]): void {
-    for (const trigger of this.all) trigger.beforeResponse(seen, fetched);
+  beforeResponse(
+    seen: SeenRequest,
+    fetched: readonly FetchedPartition[],
+    answer: QueuedResponse,
+  ): void {
+    for (const trigger of this.all) trigger.beforeResponse(seen, fetched, answer);
   }
 }

@@ -26,6 +26,8 @@ const POINT_TEXTS: Readonly<Partial<Record<Reason, string>>> = {
     'inconclusive: the run had more input or more consumers than without faults, ' +
     'so the test runner may have retried a failed test: turn its retries off',
   unhandled: 'the client fetched the repeat, but nothing shows that the application handled it',
+  partial:
+    'some records were not repeated, because they arrived during another repeat, or after the last one',
   inputCommitted:
     'inconclusive: the input was already committed, which is a bug if it causes this write: add --expect-keys',
   unknownFate:

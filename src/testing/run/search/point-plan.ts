@@ -187,8 +187,13 @@ class PointPlan implements Plan<PointStep> {
         this.queue.miss(point, misses.at(-1)!);
       }
       if (reason === 'question') {
-        const writer = this.runs.baseline.scenes[point.broker]!.writers[point.index]!;
-        this.findings.addFailure(trial, abandonedWriteFinding(writer, endingText(trial)), verdict);
+        const scene = this.runs.baseline.scenes[point.broker]!;
+        const question = abandonedWriteFinding(
+          scene,
+          scene.writers[point.index]!,
+          endingText(trial),
+        );
+        this.findings.addFailure(trial, question, verdict);
       }
     }
     this.continueWith(attempt, trial, (point, { reach }) => {

@@ -24,6 +24,8 @@ export type ChaosFault = Pick<Strike, 'id' | 'moment' | 'clientId'> & {
   readonly isIncomplete?: boolean | undefined;
   /** True while the fault has steps left, for which a worker must keep running. */
   readonly isPending?: boolean | undefined;
+  /** True if a repeat of every later delivery has left out some records. */
+  readonly isPartial?: boolean | undefined;
   /** The name of the `Reader` that the fault has hit. */
   readonly reader?: string;
   /** The topic of the write that `failWrite` has refused. */
@@ -31,6 +33,8 @@ export type ChaosFault = Pick<Strike, 'id' | 'moment' | 'clientId'> & {
   /** For `failWrite`: whether the write follows no read, and whether its record has been sent again since. */
   readonly isSource?: boolean;
   readonly isResent?: boolean;
+  /** For such a write: the longest time since then for which its topic was fetched, and nothing was written. */
+  readonly awaitedMs?: number;
   /** For `badRecord`: where the inserted record is, and whether the group fetches it again and again. */
   readonly inserted?: { readonly partition: number; readonly offset: number };
   readonly isLooping?: boolean;

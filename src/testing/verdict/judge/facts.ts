@@ -15,8 +15,11 @@ type AllFacts = {
   /** `seeds` is `--chaos`. The others are the promises that `--check` tests. */
   readonly mode: 'seeds' | 'atLeastOnce' | 'exactlyOnce';
   readonly fault: 'none' | ChaosKind;
-  /** How far the fault has come. `fetched`: a repeat has reached the client, but perhaps not the application. */
-  readonly reach: 'none' | 'begun' | 'fetched' | 'arrived';
+  /**
+   * How far the fault has come. `fetched`: a repeat has reached the client, but perhaps not the application. `partial`: it
+   * has reached the application, but has left out some of its records.
+   */
+  readonly reach: 'none' | 'begun' | 'fetched' | 'partial' | 'arrived';
   /** `failed`: the command has failed or timed out. `stalled`: the worker has not done its work. */
   readonly result: 'passed' | 'failed' | 'stalled';
   /** Whether a fault has killed the worker. */
@@ -84,7 +87,7 @@ export const FACTS: { readonly [Name in FactName]: readonly FactValue<Name>[] } 
   subject: [...AUDIT_KINDS, 'run', 'failure', 'point'],
   mode: ['seeds', 'atLeastOnce', 'exactlyOnce'],
   fault: ['none', ...FAULT_KINDS],
-  reach: ['none', 'begun', 'fetched', 'arrived'],
+  reach: ['none', 'begun', 'fetched', 'partial', 'arrived'],
   result: ['passed', 'failed', 'stalled'],
   killed: YES_NO,
   cutOff: YES_NO,

@@ -122,7 +122,7 @@ export function surveyPoint(
     return { subject: 'point', reach: hit === undefined ? 'none' : 'begun', fault: point.kind };
   const facts: Facts = {
     subject: 'point',
-    reach: hit.reach === 'fetched' ? 'fetched' : 'arrived',
+    reach: hit.reach === 'fetched' ? 'fetched' : hit.isPartial ? 'partial' : 'arrived',
     retried: yesIf(!isRed && mayHaveRetriedTest(baseline, point, fault, hit, trial)),
     fault: point.kind,
   };
@@ -237,7 +237,9 @@ function fateOfSource(
   const { baseline } = known;
   if (hit.isResent || baseline.isComplete(broker, writer, trial.traffic)) return 'known';
   const mayBeTest = baseline.roleOf(broker, writer).name === 'feeder';
-  return mayBeTest && hasCommandFailed(trial) && !hasWaited(known, trial) ? 'reported' : 'unknown';
+  // This run has shorter fetches than the first, so its duration alone can hide a wait.
+  const isAwaited = hasWaited(known, trial) || (hit.awaitedMs ?? 0) > WAITED_MS;
+  return mayBeTest && hasCommandFailed(trial) && !isAwaited ? 'reported' : 'unknown';
 }
 
 function hasWaited({ trials }: Knowledge, { durationMs, problem }: Trial): boolean {

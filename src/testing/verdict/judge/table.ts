@@ -27,7 +27,7 @@ export type Reason =
   | 'incomplete' | 'copies' | 'uncommitted' | 'fixedCount' | 'impatient' | 'unrepeated' | 'observer' | 'batches'
   | 'stuck' | 'movedOn' | 'failedAtOnce' | 'noCommits'
   | 'runControls' | 'runAgain' | 'splitBatch' | 'copyOutput' | 'starveInput'
-  | 'notReached' | 'retried' | 'unhandled' | 'inputCommitted' | 'unknownFate'
+  | 'notReached' | 'retried' | 'unhandled' | 'partial' | 'inputCommitted' | 'unknownFate'
   | 'outlasted' | 'notPassed' | 'ownInput' | 'question' | 'reported';
 
 export type Row = {
@@ -61,7 +61,7 @@ const REJOINS = ['redeliver', 'secondMember'] as const;
 const NO_REJOIN = except('fault', ...REJOINS);
 const STRUCK = except('reach', 'none');
 const MISSED = ['none', 'begun'] as const;
-const REACHED = ['fetched', 'arrived'] as const;
+const REACHED = ['fetched', 'partial', 'arrived'] as const;
 const BROKEN = ['failed', 'stalled'] as const;
 const NO_FINDING = except('sign', 'finding');
 const CLEARED = except('control', 'untried', 'failed');
@@ -185,6 +185,7 @@ export const VERDICT_TABLE: readonly Row[] = [
     [REACHED,   'yes',     '*',         '*',        '*',       'unprovable',   'retried'],
     ['fetched', 'no',      NO_INSERT,   '*',        '*',       'inconclusive', 'unhandled'],
     ['fetched', 'no',      'badRecord', '*',        '*',       'unprovable',   'notPassed'],
+    ['partial', 'no',      '*',         '*',        '*',       'unprovable',   'partial'],
     ['arrived', 'no',      NO_REFUSAL,  '*',        '*',       'pass',         'harmless'],
     // The audit does not judge a failed write that may be a test's own.
     ['arrived', 'no',      'failWrite', NOT_JUDGED, '*',       'inconclusive', 'inputCommitted'],

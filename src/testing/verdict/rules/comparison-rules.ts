@@ -5,7 +5,7 @@ import { findingOf } from '../findings/finding-kinds.ts';
 import type { AuditFinding, AuditKind } from '../findings/report-types.ts';
 import type { Trial } from '../judge/trial.ts';
 import type { Baseline } from '../model/baseline.ts';
-import { type Reader, topicOf, type Writer } from '../model/traffic.ts';
+import { type Reader, type Traffic, topicOf, type Writer } from '../model/traffic.ts';
 import { rangeOf } from '../offset-ranges.ts';
 
 const FAILURE_KINDS: Readonly<Partial<Record<ChaosKind, AuditKind>>> = {
@@ -59,12 +59,17 @@ export function failedCommandFinding(
   return findingOf({ kind, clientId, group, topic, ...place, recordCount: 1, detail }, library);
 }
 
-/** Returns the question about a refused write that follows no read. `detail` says how the command has ended. */
+/** Returns the question about a refused write that follows no read. `ending` says how the command has ended. */
 export function abandonedWriteFinding(
+  { readers, ungroupedTopics = [] }: Traffic,
   { name, partition, library }: Writer,
-  detail: string,
+  ending: string,
 ): AuditFinding {
   const topic = topicOf(name);
+  const isRead = ungroupedTopics.includes(topic) || readers.some((it) => it.topic === topic);
+  const detail = isRead
+    ? `${ending}. A client reads that topic, so the write may be a test's own input`
+    : ending;
   const clientId = name.slice(topic.length + 1);
   const kind = 'writeNotRetried';
   return findingOf(
