@@ -6,7 +6,7 @@ import type { AuditReport } from '../verdict/findings/report-types.ts';
 import type { Ending } from '../verdict/judge/trial.ts';
 import { BrokerWatch, type Observed } from './broker-watch.ts';
 import { type ExitStatus, INTERRUPTS, runInForeground } from './foreground-command.ts';
-import { OutputTail } from './output-tail.ts';
+import { OutputFile } from './output-file.ts';
 import type { RunBroker, RunPlan, RunSettings } from './run-settings.ts';
 import { testCacheAdvice } from './test-cache-advice.ts';
 import type { WorkerResult } from './worker/with-worker.ts';
@@ -24,7 +24,22 @@ export async function runCommand(
   command: readonly string[],
   settings: RunSettings,
   broker: RunBroker,
+  plan: RunPlan,
+): Promise<CommandRun> {
+  const file = plan.output === 'none' ? new OutputFile() : undefined;
+  const ended = await runAndObserve(command, settings, broker, plan, file).catch((error) => {
+    file?.close();
+    throw error;
+  });
+  return { ...ended, output: file?.close() };
+}
+
+async function runAndObserve(
+  command: readonly string[],
+  settings: RunSettings,
+  broker: RunBroker,
   { chaos, output, limitMs, isFirst, usual, awaitsCommits = false }: RunPlan,
+  file: OutputFile | undefined,
 ): Promise<CommandRun> {
   const { audit, source } = settings;
   const { note } = settings.printer;
@@ -36,15 +51,13 @@ export async function runCommand(
   const signals: NodeJS.Signals[] = [];
   const onSignal = (signal: NodeJS.Signals): number => signals.push(signal);
   const ended = { exitStatus: 0 as ExitStatus, durationMs: 0 };
-  const tail = output === 'none' ? new OutputTail() : undefined;
-  const onOutput = tail?.write;
   const run = async (): Promise<void> => {
     const startMs = nowMs();
     ended.exitStatus = await runInForeground(command, env, {
       output,
       limitMs,
       onSignal,
-      onOutput,
+      outputFd: file?.fd,
       note,
     });
     ended.durationMs = Math.ceil(nowMs() - startMs);
@@ -61,7 +74,7 @@ export async function runCommand(
         connection: broker.clientOptions(),
         env,
         output,
-        onOutput,
+        onOutput: file?.write,
         mayKill,
         awaitsCommits,
         onSignal,
@@ -82,7 +95,6 @@ export async function runCommand(
     ended.exitStatus = interrupt;
   return {
     ...ended,
-    output: tail?.lines(),
     interrupt,
     observed,
     problem: work?.problem ?? null,

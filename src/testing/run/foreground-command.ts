@@ -6,7 +6,6 @@ import { loadPackage } from '../../base/load-package.ts';
 import { exitText } from '../../platform/process/exit-text.ts';
 import { isForegroundScript, onPackageManagerExit } from '../../platform/process/parent-exit.ts';
 import { clearTimeout, setTimeout } from '../../platform/real-time.ts';
-import { closeOutputFile, openOutputFile } from './output-file.ts';
 
 /** An exit code, or the signal that ended a process. */
 export type ExitStatus = number | NodeJS.Signals;
@@ -57,8 +56,8 @@ export type CommandSettings = {
   readonly limitMs?: number | undefined;
   /** Called when a user or a supervisor signals this process, besides passing the signal on. */
   readonly onSignal?: (signal: NodeJS.Signals) => void;
-  /** Receives the end of the output with `none`, which is dropped without this function. */
-  readonly onOutput?: ((chunk: Buffer) => void) | undefined;
+  /** The file that gets the output with `none`. Without it, the output is dropped. */
+  readonly outputFd?: number | undefined;
   /** Prints why the command cannot be started. */
   readonly note?: (text: string) => void;
 };
@@ -66,7 +65,7 @@ export type CommandSettings = {
 export async function runInForeground(
   [name = '', ...args]: readonly string[],
   env: NodeJS.ProcessEnv,
-  { output, limitMs, onSignal, onOutput, note }: CommandSettings,
+  { output, limitMs, onSignal, outputFd, note }: CommandSettings,
 ): Promise<ExitStatus> {
   // Node's own `spawn` cannot run the `.cmd` files through which Windows provides npm, Maven and Gradle.
   const start = IS_WINDOWS ? (loadPackage('cross-spawn') as typeof spawn) : spawn;
@@ -87,9 +86,9 @@ export async function runInForeground(
       })
     : null;
   const endLimit = limitMs === undefined ? null : enforceLimit(limitMs, send);
-  const fd = output === 'none' && onOutput !== undefined ? openOutputFile() : null;
   try {
-    const stdio: StdioOptions = fd === null ? STDIO[output] : ['ignore', fd, fd];
+    const stdio: StdioOptions =
+      outputFd === undefined ? STDIO[output] : ['ignore', outputFd, outputFd];
     child = start(name, args, { env, stdio, detached });
     return await exitOf(child);
   } catch (error) {
@@ -102,7 +101,6 @@ export async function runInForeground(
     stopForwarding();
     stopWatching?.();
     endLimit?.();
-    if (fd !== null) onOutput?.(closeOutputFile(fd));
   }
 }
 

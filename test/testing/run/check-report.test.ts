@@ -1,10 +1,10 @@
 /** What `odradek run --check` says about recorded and scripted runs, as text, as JUnit XML and on GitHub. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { fstatSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { runInForeground } from '../../../src/testing/run/foreground-command.ts';
-import { OutputTail } from '../../../src/testing/run/output-tail.ts';
+import { OUTPUT_BYTES_MAX, OutputFile } from '../../../src/testing/run/output-file.ts';
 import { storyOf } from '../../../src/testing/run/report/record-story.ts';
 import { recordText, timelineLines } from '../../../src/testing/run/report/story-text.ts';
 import type { RunPlan } from '../../../src/testing/run/run-settings.ts';
@@ -13,6 +13,7 @@ import { InterruptedError } from '../../../src/testing/run/search/run-once.ts';
 import { aimedFaultId } from '../../../src/testing/verdict/faults/aim.ts';
 import type { Fault } from '../../../src/testing/verdict/faults/fault.ts';
 import { STEPS_PER_END_MAX, Timeline } from '../../../src/testing/verdict/model/timeline.ts';
+import { until } from '../../support/until.js';
 import { readRecording, replay } from '../verdict/recording.ts';
 
 const FEEDER = { name: 'orders test', batchCount: 1, recordCount: 1, hasAcks: true, inputs: [] };
@@ -28,6 +29,7 @@ const BILLING = {
 };
 const KINDS = ['rollingRestart', 'failWrite', 'secondMember', 'redeliver', 'slowAck', 'killWorker'];
 const IGNORED = { kind: 'sendErrorIgnored', severity: 'risk', topic: 'bills', sentence: 'lost' };
+const FAILURE = '::error::not ok 1 - bills an order';
 
 type Result = {
   exitStatus?: number;
@@ -36,13 +38,17 @@ type Result = {
   writers?: object[];
   ungroupedTopics?: string[];
   isIncomplete?: boolean;
+  reach?: string;
+  lines?: string[];
 };
 type Script = (fault: Fault) => Result | false;
 
 function endOf({ chaos, output }: RunPlan, result: Result): object {
-  const { exitStatus = 0, risks = [], isIncomplete, ...traffic } = result;
+  const { exitStatus = 0, risks = [], isIncomplete, reach, lines = [FAILURE], ...traffic } = result;
   const faults = (chaos?.targets?.[0] ?? []).flatMap(({ name, position }, at) =>
-    position === 0 ? [] : [{ id: aimedFaultId(at), text: 'A fault.', reader: name, isIncomplete }],
+    position === 0
+      ? []
+      : [{ id: aimedFaultId(at), text: 'A fault.', reader: name, isIncomplete, reach }],
   );
   const none = { transactionalIds: [], unknownFates: [], gaps: [] };
   return {
@@ -53,7 +59,7 @@ function endOf({ chaos, output }: RunPlan, result: Result): object {
     durationMs: 1,
     problem: null,
     untested: null,
-    output: output === 'none' ? ['::error::not ok 1 - bills an order'] : undefined,
+    output: output === 'none' ? lines : undefined,
   };
 }
 
@@ -95,10 +101,11 @@ async function check(script: Script, usual: Result = {}, options: object = {}) {
 }
 
 const never: Script = () => false;
-/** Returns the heading of the gap that contains `words`. */
+/** Returns the places of the gap that contains `words`: its own, or else those of its heading. */
 function placesOf(lines: readonly string[], words: string): string | undefined {
   const at = lines.findIndex((it) => it.startsWith('- ') && it.includes(words));
-  return lines.slice(0, at + 1).findLast((it) => it.startsWith('Never tried'));
+  const heading = lines.slice(0, at + 1).findLast((it) => it.startsWith('Never tried'));
+  return (/\(only for (.*)\)$/.exec(lines[at] ?? '') ?? /, for (.*):$/.exec(heading ?? ''))?.[1];
 }
 
 describe('a check without a finding', () => {
@@ -118,6 +125,11 @@ describe('a check without a finding', () => {
   });
 
   const GROUP = 'group billing on orders';
+  const SHARED = {
+    writers: [{ ...FEEDER, batchCount: 3 }],
+    readers: [{ ...BILLING, deliveryCount: 3 }],
+  };
+  const BAD = { kinds: ['badRecord'], namedKinds: ['badRecord'] };
   const silent = { ...BILLING, commits: 'never', hasLeft: true };
   const failsAt =
     (type: Fault['type']): Script =>
@@ -135,13 +147,19 @@ describe('a check without a finding', () => {
     ['A restart of a group', GROUP, never, { readers: [{ ...BILLING, isCaughtUp: false }] }, {}],
     ['moves to another member', GROUP, (it) => it.type === 'join' && { isIncomplete: true }, {}, {}],
     ['gets twice', GROUP, (it) => ['rewind', 'duplicate'].includes(it.type) && { isIncomplete: true }, {}, {}],
-    ['the budget had no time', `${GROUP}, the writes to bills and the writes to orders`, never, {}, { budgetMs: -1 }],
+    ['gets twice', GROUP, (it) => !('isLater' in it) && { isIncomplete: true }, SHARED, {}],
+    ['records of later tests', GROUP, (it) => 'isLater' in it && { isIncomplete: true }, SHARED, {}],
+    ['A tombstone and an empty value', GROUP, (it) => it.type === 'insert' && ['null', 'empty'].includes(it.value) && { reach: 'fetched' }, {}, BAD],
+    ['A crash of the worker', 'the worker', (it) => it.type === 'kill' && { isIncomplete: true }, {}, { worker: 'w' }],
     ['resumes after a rebalance', GROUP, failsAt('rewind'), {}, {}],
     ['survives a failed write', 'the writes to bills', failsAt('refuse'), {}, {}],
+    ['until the client gives up', 'the writes to bills', (it) => it.type === 'outage' && { isIncomplete: true }, {}, {}],
+    ['whether the producer notices', 'the writes to orders and the writes to bills', (it) => it.type === 'refuse' && { isIncomplete: true }, {}, {}],
     ["the worker's output", 'the writes to bills', never, {}, { worker: 'w' }],
-    ['--inject has left out', GROUP, never, {}, { kinds: KINDS.filter((it) => it !== 'redeliver') }],
+    ['the budget had no time', 'the whole check', never, {}, { budgetMs: -1 }],
+    ['--inject has left out', 'the whole check', never, {}, { kinds: KINDS.filter((it) => it !== 'redeliver') }],
   ])('names the gap "%s" for %s', async (words, place, script, usual, options) => {
-    expect(placesOf((await check(script, usual, options)).lines, words)).toBe(`Never tried, for ${place}:`);
+    expect(placesOf((await check(script, usual, options)).lines, words)).toBe(place);
   });
 
   it('names no gap that the runs have closed', async () => {
@@ -155,6 +173,8 @@ describe('a check without a finding', () => {
       'Whether',
       'Any fault',
       '--inject',
+      'later tests',
+      'gives up',
     ])
       expect(placesOf(lines, words), words).toBeUndefined();
   });
@@ -176,6 +196,49 @@ describe('a check without a finding', () => {
     const { lines } = await check(failsAt('rewind'), {}, { kinds: ['redeliver'] });
     expect(lines.filter((it) => it.endsWith('passed'))).toEqual([]);
     expect(lines.at(-1)).toMatch(/covered 1 of 1 point.*the tests failed/);
+  });
+
+  it('names each group and topic in one heading only', async () => {
+    const script: Script = (it) => ['refuse', 'outage'].includes(it.type) && { exitStatus: 1 };
+    const { lines } = await check(script, {}, { kinds: ['failWrite'] });
+    expect(lines.filter((it) => it.startsWith('Never tried'))).toEqual([
+      'Never tried, for the writes to orders and the writes to bills:',
+      `Never tried, for ${GROUP}:`,
+      'Never tried, for the whole check:',
+    ]);
+  });
+
+  it("shows the tests' failure once for each kind of fault, and in each doubtful test case", async () => {
+    const passed = Array.from({ length: 19 }, (_, at) => `ok ${at}`);
+    const lines = [...passed, 'not ok 19 - bills an order', '  expected 1', ...passed];
+    const { text, junit } = await check(
+      (it) => ['refuse', 'outage'].includes(it.type) && { exitStatus: 1, lines },
+    );
+    expect(text.match(/ {2}\| not ok 19 - bills an order\n {2}\| {3}expected 1\n/g)).toHaveLength(
+      1,
+    );
+    expect(text).not.toContain('| ok 18');
+    expect(junit.match(/<skipped [^<]*not ok 19/g)).toHaveLength(2);
+  });
+
+  it.each<[string, Result]>([
+    ['fails at once', { exitStatus: 1, reach: 'fetched' }],
+    ['fails, although the group has moved on', { exitStatus: 1, reach: 'committed' }],
+    ['passes without a commit behind it', { reach: 'fetched' }],
+  ])('is NOT TESTED if one bad value is left, at which the command %s', async (_, result) => {
+    const script: Script = (it) => it.type === 'insert' && it.value === 'null' && result;
+    const { status, lines } = await check(script, {}, { ...BAD, failOn: ['untested'] });
+    expect(lines.at(-1)).toMatch(
+      /NOT TESTED: covered 3 of 4 .*no point of badRecord with a tombstone/,
+    );
+    expect(status).toBe(1);
+  });
+
+  it('says in its last line that the tests failed at a point which is not covered', async () => {
+    const { lines } = await check(failsAt('join'));
+    expect(lines.at(-1)).toMatch(
+      /no bug found.*but the tests failed or the consumer stopped at 1 point$/,
+    );
   });
 
   it('annotates a note as a notice', async () => {
@@ -267,19 +330,29 @@ it('a timeline keeps its first and its latest steps, and marks the gap between t
 });
 
 it('a hidden run keeps the last lines of its output, without colours', async () => {
-  const tail = new OutputTail();
+  const file = new OutputFile();
   const program = `for (let i = 0; i < 9999; i++) console.error('\\x1b[31mline', i); process.exitCode = 3`;
-  const settings = { output: 'none', onOutput: tail.write } as const;
+  const settings = { output: 'none', outputFd: file.fd } as const;
   expect(await runInForeground([process.execPath, '-e', program], process.env, settings)).toBe(3);
-  expect(tail.lines()).toHaveLength(40);
-  expect(tail.lines().at(-1)).toMatch(/^line \S*9998/);
+  const lines = file.close();
+  expect(lines).toHaveLength(40);
+  expect(lines.at(-1)).toMatch(/^line \S*9998/);
+});
+
+it("a hidden run's file is emptied when it grows too large, and keeps its last lines", async () => {
+  const file = new OutputFile();
+  file.write(Buffer.alloc(OUTPUT_BYTES_MAX, '\n'));
+  file.write(Buffer.from('before\n'));
+  await until('an empty file', 30_000, () => fstatSync(file.fd).size === 0);
+  file.write(Buffer.from('after\n'));
+  expect(file.close()).toEqual(['before', 'after']);
 });
 
 it('a hidden run can open its standard error by name', async () => {
-  const tail = new OutputTail();
+  const file = new OutputFile();
   const target = process.platform === 'win32' ? 2 : '/dev/stderr';
   const program = `require('node:fs').appendFileSync(${JSON.stringify(target)}, 'by name')`;
-  const settings = { output: 'none', onOutput: tail.write } as const;
+  const settings = { output: 'none', outputFd: file.fd } as const;
   expect(await runInForeground([process.execPath, '-e', program], process.env, settings)).toBe(0);
-  expect(tail.lines()).toEqual(['by name']);
+  expect(file.close()).toEqual(['by name']);
 });

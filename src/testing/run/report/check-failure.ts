@@ -29,8 +29,6 @@ export function checkFailureLines(
   red: Trial,
   { record, timeline, output }: CheckFailure,
 ): string[] {
-  const indented = (lines: readonly string[]): string[] =>
-    lines.map((it) => `  ${printableText(it)}`);
   const ending = `In the failed run, ${failureText(red) ?? 'the command succeeded'}`;
   return [
     ...(red.inject === 'badRecord' ? [INSERTED] : []),
@@ -40,7 +38,15 @@ export function checkFailureLines(
     output === null
       ? `${ending}. Its output is above.`
       : `${ending}. ${output.length === 0 ? 'It printed nothing.' : 'Its output ends with:'}`,
-    // The bar keeps a CI system from taking a line for a command of its own.
-    ...indented((output ?? []).map((it) => `| ${it}`)),
+    ...outputLines(output ?? []),
   ];
+}
+
+/** The bar keeps a CI system from taking a line for a command of its own. */
+export function outputLines(output: readonly string[]): string[] {
+  return indented(output.map((it) => `| ${it}`));
+}
+
+function indented(lines: readonly string[]): string[] {
+  return lines.map((it) => `  ${printableText(it)}`);
 }

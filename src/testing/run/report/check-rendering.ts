@@ -3,8 +3,9 @@ import { printableText } from '../../../base/text/printable-text.ts';
 import { formatCount } from '../../../broker/core/why/formatting.ts';
 import type { Trial } from '../../verdict/judge/trial.ts';
 import { findingLines } from './audit-text.ts';
-import { type CheckFailure, checkFailureLines } from './check-failure.ts';
+import { type CheckFailure, checkFailureLines, outputLines } from './check-failure.ts';
 import { doubtText, missText } from './check-text.ts';
+import { doubtLines, isInDoubt } from './doubt-text.ts';
 import { type NeverTried, neverTriedLines } from './never-tried.ts';
 import type { PointResult } from './point-results.ts';
 import type { Job, Rendering } from './publish.ts';
@@ -35,6 +36,7 @@ export function renderCheck(report: CheckReport, { fails, failOnLines }: Job): R
   const explanation = explanationLines(report);
   const remarks = [
     ...findingLines(notes),
+    ...(report.red === null ? doubtLines(results) : []),
     ...[...gaps.map((it) => `incomplete: ${it}`), ...neverTriedLines(neverTried)].map(
       printableText,
     ),
@@ -66,9 +68,9 @@ function verdictText({ verdict, promise }: CheckReport): string {
 }
 
 function doubtsText({ verdict, results }: CheckReport): string {
-  const { length } = results.filter(({ outcome }) => outcome === 'doubtful');
+  const { length } = results.filter(isInDoubt);
   return verdict === 'noBugFound' && length > 0
-    ? `, but the tests failed or the consumer stopped at ${formatCount(length, 'covered point')}`
+    ? `, but the tests failed or the consumer stopped at ${formatCount(length, 'point')}`
     : '';
 }
 
@@ -106,9 +108,10 @@ function caseOf(result: PointResult, report: CheckReport): Check {
     notCovered: () => `not covered: ${missText(result)}`,
     untried: () => 'not tried, because the check ended first',
   };
+  const output = isInDoubt(result) ? outputLines(doubt!.trial.output ?? []) : [];
   return {
     title: `${point.title}, for ${point.place}`,
-    text: texts[outcome](),
+    text: [texts[outcome](), ...output].join('\n'),
     fails: outcome === 'failed',
     ...(outcome === 'passed' && { level: 'passed' }),
   };

@@ -1,4 +1,5 @@
 /** Publishes the verdict of `odradek run --check`, and what it has covered. */
+import { groupBy } from '../../../base/collections/maps.ts';
 import { printableText } from '../../../base/text/printable-text.ts';
 import { durationText, formatCount, formatList } from '../../../broker/core/why/formatting.ts';
 import type { ChaosKind } from '../../verdict/faults/chaos-kinds.ts';
@@ -125,9 +126,14 @@ function kindsToRepeat({ triedKind: inject, baseline }: CheckResult): ChaosKind[
 
 function findUntested(points: readonly ListedPoint[], named: readonly ChaosKind[]): string | null {
   if (!points.some((it) => it.isCovered)) return 'no point was covered';
-  const missed = named.filter((kind) => {
+  const missed = named.flatMap((kind): string[] => {
     const own = points.filter((it) => it.kind === kind);
-    return own.length > 0 && !own.some((it) => it.isCovered);
+    if (own.length > 0 && !own.some((it) => it.isCovered)) return [kind];
+    // A consumer that skips a malformed value may still die of a tombstone, so each value must be covered.
+    const values = [...groupBy(kind === 'badRecord' ? own : [], ({ title }) => title)]
+      .filter(([, same]) => !same.some((it) => it.isCovered))
+      .map(([title]) => title);
+    return values.length === 0 ? [] : [`${kind} with ${values.join(' or ')}`];
   });
   return missed.length === 0 ? null : `no point of ${formatList(missed)} was covered`;
 }

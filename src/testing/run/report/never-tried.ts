@@ -1,9 +1,12 @@
 /** Lists what a check without a finding has not shown about this application, by group or topic, and how to try it. */
+import { groupBy } from '../../../base/collections/maps.ts';
 import { formatList } from '../../../broker/core/why/formatting.ts';
 import type { ChaosKind } from '../../verdict/faults/chaos-kinds.ts';
+import { scopeOf } from '../../verdict/faults/fault.ts';
 import { followsRead, isObserver, roleOfReader } from '../../verdict/model/roles.ts';
 import { type Reader, type Scene, topicOf, type Writer } from '../../verdict/model/traffic.ts';
-import { planPoints } from '../../verdict/search/points.ts';
+import { type Point, planPoints } from '../../verdict/search/points.ts';
+import { isInDoubt } from './doubt-text.ts';
 import type { PointResult } from './point-results.ts';
 
 export type NeverTried = {
@@ -20,14 +23,25 @@ type Shown = Scene & {
   readonly kinds: readonly ChaosKind[];
 };
 
-type Gap = Omit<NeverTried, 'places'> & { readonly places: (shown: Shown) => readonly string[] };
+type Gap = Pick<NeverTried, 'id' | 'advice'> & {
+  readonly what: string | ((results: readonly PointResult[]) => string);
+  readonly places: (shown: Shown) => readonly string[];
+};
+
+/** The gaps that the options have caused. The text does not list their places. */
+const OF_WHOLE_CHECK: readonly string[] = ['budget', 'otherKinds'];
 
 /** What the runs point to comes first. The rest is out of a check's reach in every application of that shape. */
 const GAPS: readonly Gap[] = [
   {
     id: 'afterRebalance',
     what: 'Whether the consumer resumes after a rebalance or a repeat, because the tests failed under it',
-    places: (it) => doubtedPlaces(it, ['redeliver', 'secondMember']),
+    places: ({ results }) =>
+      placesOf(
+        results.filter(
+          (it) => isInDoubt(it) && ['redeliver', 'secondMember'].includes(it.point.kind),
+        ),
+      ),
     advice:
       'read their output with --inject redeliver,secondMember. ' +
       'If they still fail when they wait 15 s for a result, suspect the consumer',
@@ -35,7 +49,12 @@ const GAPS: readonly Gap[] = [
   {
     id: 'afterFailedWrite',
     what: 'Whether the record survives a failed write, because the tests failed or the consumer stopped there',
-    places: (it) => doubtedPlaces(it, ['failWrite']),
+    places: ({ results }) =>
+      placesOf(
+        results.filter(
+          ({ outcome, point }) => outcome === 'doubtful' && point.kind === 'failWrite',
+        ),
+      ),
     advice:
       'read their output with --inject failWrite. In a test, fail one write, let the application recover, and expect the record',
   },
@@ -69,8 +88,7 @@ const GAPS: readonly Gap[] = [
   {
     id: 'budget',
     what: 'The faults for which the budget had no time left',
-    places: ({ results }) =>
-      results.filter(({ outcome }) => outcome === 'untried').map(({ point }) => point.place),
+    places: ({ results }) => placesOf(results.filter(({ outcome }) => outcome === 'untried')),
     advice: 'raise --budget, or check fewer tests at a time',
   },
   {
@@ -80,10 +98,16 @@ const GAPS: readonly Gap[] = [
       groupPlaces(
         handlers(it)
           .filter(({ commits }) => commits !== 'inTransactions')
-          .filter(lacksPoint(it, 'redeliver')),
+          .filter(lacksPoint(it, 'redeliver', (point) => !isLaterRepeat(point))),
       ),
     advice:
       'let a test send several records, and keep its consumer running until it has seen the last',
+  },
+  {
+    id: 'laterRepeat',
+    what: 'A repeat of all records of later tests that share the consumer',
+    places: (it) => missedPlaces(it, isLaterRepeat),
+    advice: 'check one test at a time, or let the tests run one after another and await each send',
   },
   {
     id: 'rebalance',
@@ -95,10 +119,34 @@ const GAPS: readonly Gap[] = [
   {
     id: 'failedWrite',
     what: 'A write that fails, and whether the producer notices',
-    places: (it) => writePlaces(it.writers.filter(lacksPoint(it, 'failWrite'))),
+    places: (it) =>
+      writePlaces(it.writers.filter(lacksPoint(it, 'failWrite', (point) => !isOutage(point)))),
     advice:
       'if your application writes there, fail a Produce request in a test (see "Fault injection" in the manual), ' +
       'and expect a retry or an error',
+  },
+  {
+    id: 'exhaustedRetries',
+    what: 'A write that fails until the client gives up, and what the handler does then',
+    places: (it) => missedPlaces(it, isOutage),
+    advice: "in the tests, let the producer's retries or its delivery timeout end within 10 s",
+  },
+  {
+    id: 'workerCrash',
+    what: 'A crash of the worker at some moments of its work',
+    places: (it) => missedPlaces(it, ({ kind }) => kind === 'killWorker'),
+    advice: 'add --expect-keys INPUT:OUTPUT, and send several records',
+  },
+  {
+    id: 'badValue',
+    what: (results) => {
+      const missed = results.filter(
+        (it) => it.point.kind === 'badRecord' && it.outcome === 'notCovered',
+      );
+      return formatList([...new Set(missed.map(({ point }) => point.title))]).replace(/^a/, 'A');
+    },
+    places: (it) => missedPlaces(it, ({ kind }) => kind === 'badRecord'),
+    advice: 'send such a record in a test, and expect that the valid record behind it is handled',
   },
   {
     id: 'crash',
@@ -123,7 +171,8 @@ const GAPS: readonly Gap[] = [
   {
     id: 'badRecord',
     what: 'A tombstone, an empty or malformed value, or an unknown schema id',
-    places: (it) => groupPlaces(handlers(it).filter(lacksPoint(it, 'badRecord'))),
+    places: (it) =>
+      groupPlaces(handlers(it).filter((reader) => resultsAt(it, reader, 'badRecord').length === 0)),
     advice:
       'add --inject badRecord. It needs a test that writes the input, and a group that commits',
   },
@@ -162,20 +211,37 @@ export function findNeverTried(
     kinds,
     results: results.filter(({ point }) => point.broker === broker),
   }));
-  return GAPS.map((gap) => ({ ...gap, places: [...new Set(brokers.flatMap(gap.places))] })).filter(
-    ({ places }) => places.length > 0,
-  );
+  return GAPS.map((gap) => ({
+    ...gap,
+    what: typeof gap.what === 'string' ? gap.what : gap.what(results),
+    places: [...new Set(brokers.flatMap(gap.places))],
+  })).filter(({ places }) => places.length > 0);
 }
 
-/** Gaps at the same places share a heading. */
+/** A gap stands under the heading of the widest gap that includes its places, so that no two headings overlap. */
 export function neverTriedLines(gaps: readonly NeverTried[]): string[] {
-  const headingOf = ({ places }: NeverTried): string => `Never tried, for ${formatList(places)}:`;
-  return [...new Set(gaps.map(headingOf))].flatMap((heading) => [
-    heading,
-    ...gaps
-      .filter((it) => headingOf(it) === heading)
-      .flatMap(({ what, advice }) => [`- ${what}`, `    try: ${advice}`]),
-  ]);
+  const general = gaps.filter(({ id }) => OF_WHOLE_CHECK.includes(id));
+  const local = gaps.filter((it) => !general.includes(it));
+  const widestFirst = local.toSorted((a, b) => b.places.length - a.places.length);
+  const byWidest = groupBy(
+    local,
+    ({ places }) =>
+      widestFirst.find((wide) => places.every((it) => wide.places.includes(it)))!.places,
+  );
+  const entry = ({ what, advice }: NeverTried, only: string = ''): string[] => [
+    `- ${what}${only}`,
+    `    try: ${advice}`,
+  ];
+  return [
+    ...[...byWidest].flatMap(([places, own]) => [
+      `Never tried, for ${formatList(places)}:`,
+      ...own.flatMap((it) =>
+        entry(it, it.places.length < places.length ? ` (only for ${formatList(it.places)})` : ''),
+      ),
+    ]),
+    ...(general.length === 0 ? [] : ['Never tried, for the whole check:']),
+    ...general.flatMap((it) => entry(it)),
+  ];
 }
 
 function handlers(scene: Scene): Reader[] {
@@ -191,21 +257,43 @@ function observers(scene: Scene, hasNoCommit: boolean): string[] {
   );
 }
 
-function doubtedPlaces({ results }: Shown, kinds: readonly ChaosKind[]): string[] {
-  return results
-    .filter((it) => it.doubt !== null && it.outcome !== 'accepted' && kinds.includes(it.point.kind))
-    .map(({ point }) => point.place);
+function placesOf(results: readonly PointResult[]): string[] {
+  return results.map(({ point }) => point.place);
 }
 
-/** Returns a filter for the streams at which no point of a kind is covered, unless `--inject` or the budget is the cause. */
-function lacksPoint(shown: Shown, wanted: string): (stream: Reader | Writer) => boolean {
-  return ({ name }) => {
-    const own = shown.results.filter(
-      ({ point: { kind, streams, index } }) => kind === wanted && streams[index] === name,
-    );
-    const isPostponed = own.length > 0 && own.every(({ outcome }) => outcome === 'untried');
-    return !isLeftOut(shown, wanted) && !isPostponed && !own.some(({ isCovered }) => isCovered);
+/** Returns the places of the selected points that a run has tried, and has not covered. */
+function missedPlaces({ results }: Shown, selects: (point: Point) => boolean): string[] {
+  return placesOf(
+    results.filter(({ point, outcome }) => outcome === 'notCovered' && selects(point)),
+  );
+}
+
+/**
+ * Returns a filter for the streams that have none of the selected points of a kind, or one that is not covered. `--inject`
+ * and the budget have gaps of their own.
+ */
+function lacksPoint(
+  shown: Shown,
+  kind: ChaosKind,
+  selects: (point: Point) => boolean = () => true,
+): (stream: Reader | Writer) => boolean {
+  return (stream) => {
+    const own = resultsAt(shown, stream, kind).filter(({ point }) => selects(point));
+    const isMissed = own.length === 0 || own.some(({ outcome }) => outcome === 'notCovered');
+    return isMissed && !isLeftOut(shown, kind);
   };
+}
+
+function resultsAt({ results }: Shown, { name }: Reader | Writer, kind: ChaosKind): PointResult[] {
+  return results.filter(({ point }) => point.kind === kind && point.streams[point.index] === name);
+}
+
+function isLaterRepeat({ forms }: Point): boolean {
+  return scopeOf(forms[0]!).isLater === true;
+}
+
+function isOutage({ forms }: Point): boolean {
+  return forms[0]!.type === 'outage';
 }
 
 /** Returns whether a check without `--inject` would have had this kind, and this one has not. */
