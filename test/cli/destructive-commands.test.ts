@@ -10,7 +10,7 @@ import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
 import { fillTopic, withClient } from '../console/fill-topic.ts';
 import { POSTPONED_RETENTION } from '../support/retention.ts';
-import { temporaryDirectory } from '../support/run.js';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { TcpClient } from '../support/tcp-client.ts';
 import { runCommand } from './run-command.ts';
 

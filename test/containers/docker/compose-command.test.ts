@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
 import { runCompose } from '../../../src/cli/compose/run-compose.ts';
 import { runCommand } from '../../cli/run-command.ts';
-import { temporaryDirectory } from '../../support/run.js';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 
 type Docker = {
   /** The stopped containers of the project `shop`, as `docker ps` prints them. */
