@@ -5,10 +5,13 @@
 //   .ci/run --all            every test and every suite in full
 //   .ci/run --stage NAME     one stage; the option can be repeated
 //   .ci/run --list           list the stages
+//
+// Whichever Node runs this file, the build and `npm test` run on the oldest supported Node, and the suites on that of the
+// image. A stage puts its Node first on the PATH, so that scripts and `process.execPath` agree.
 import { readdirSync } from 'node:fs';
-import { delimiter, dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { SUITES } from './suites/table.js';
-import { NEWEST_NODE, nodeOf } from './support/kept-packages.js';
+import { environmentOf, NEWEST_NODE, OLDEST_NODE, SHIPPED_NODE } from './support/kept-packages.js';
 import { releaseDirectory } from './support/release.js';
 import { countVitest, root, run } from './support/run.js';
 import { addTotalsLine, parseOptions, runSuite, selectByName } from './support/suite.js';
@@ -28,6 +31,7 @@ const installations = new Map();
 const jobs = options.all ? 2 : 3;
 /** The tests have the shortest timeouts, and packing a release changes package.json for a moment. */
 const FIRST_STAGES = ['check', 'test'];
+const CLIENTS = SUITES.find(({ name }) => name === 'clients').main;
 let release;
 
 const suites = SUITES.flatMap(stagesOf);
@@ -39,9 +43,10 @@ const STAGES = [
   ...suites.slice(0, firstWithRelease),
   { name: 'release', run: buildReleaseOnce },
   ...suites.slice(firstWithRelease),
-  // The image and the executable contain Node 24.
-  nodeStage('node-24', '24'),
-  nodeStage('node-newest', NEWEST_NODE),
+  // Each of these stages runs what the stages above leave untested on its Node.
+  nodeStage('node-20', OLDEST_NODE, { clients: tier }),
+  nodeStage('node-24', SHIPPED_NODE, { runsTests: true }),
+  nodeStage('node-newest', NEWEST_NODE, { runsTests: true, clients: [] }),
   { name: 'site', run: buildSite, isLong: true },
 ].map((stage) => (FIRST_STAGES.includes(stage.name) ? stage : { ...stage, after: FIRST_STAGES }));
 
@@ -56,23 +61,35 @@ async function check(totals) {
   ]);
 }
 
-function test(totals) {
-  const script = ['run', '--silent', options.all ? 'test:all' : 'test', '--'];
-  return countVitest(totals, (reporters) => show('test', totals, 'npm', [...script, ...reporters]));
+async function test(totals) {
+  const env = await useNode('test', OLDEST_NODE);
+  await runTests('test', totals, options.all ? 'test:all' : 'test', env);
 }
 
-/** Defines a stage that runs `npm test` and the short form of the client suite on another major version of Node. */
-function nodeStage(name, major) {
+function runTests(stage, totals, script, env) {
+  return countVitest(totals, (reporters) =>
+    show(stage, totals, 'npm', ['run', '--silent', script, '--', ...reporters], env),
+  );
+}
+
+/** Defines a stage that runs `npm test` if `runsTests`, and the client suite if `clients` has its options. */
+function nodeStage(name, major, { runsTests = false, clients }) {
   const runStage = async (totals) => {
-    const node = await nodeOf(major);
-    const env = { PATH: `${dirname(node)}${delimiter}${process.env['PATH']}` };
-    await show(name, null, 'node', ['--version'], env);
-    await countVitest(totals, (reporters) =>
-      show(name, totals, 'npm', ['test', '--silent', '--', ...reporters], env),
-    );
-    await show(name, totals, node, ['test/suites/clients/main.js'], env);
+    const env = await useNode(name, major);
+    if (runsTests) await runTests(name, totals, 'test', env);
+    if (clients !== undefined) await show(name, totals, 'node', [CLIENTS, ...clients], env);
   };
   return { name, run: runStage, isLong: true, isExclusive: true };
+}
+
+/** Resolves to the variables that select a major version of Node, and prints the version that they select. */
+async function useNode(stage, major) {
+  const env = await environmentOf(major);
+  const version = (await run('node', ['--version'], { env })).trim();
+  if (!version.startsWith(`v${major}.`))
+    throw new Error(`expected Node ${major} on the PATH, but found ${version}`);
+  console.log(`[${stage}] Node ${version}`);
+  return env;
 }
 
 /** Builds the manual's web site, which fails on a dead link. */
@@ -89,7 +106,7 @@ function stagesOf({ parts = [undefined], ...suite }) {
     const runStage = async (totals) => {
       const given = needsRelease ? ['--release', await buildReleaseOnce()] : [];
       await installations.get(name);
-      await show(name, totals, process.execPath, [...command, ...given]);
+      await show(name, totals, 'node', [...command, ...given], await useNode(name, SHIPPED_NODE));
     };
     const lock = runsInTurn ? 'network' : suite.name;
     return {
@@ -115,10 +132,23 @@ function buildReleaseOnce() {
 
 /** Installs the project and builds it, once. Then starts the suites' installations, one at a time and at low priority. */
 async function setUp(stages) {
-  await show('build', null, process.execPath, ['config/build/set-up.js']);
+  await show(
+    'build',
+    null,
+    'node',
+    ['config/build/set-up.js'],
+    await useNode('build', OLDEST_NODE),
+  );
   let previous = Promise.resolve();
   for (const { name, command } of stages.filter((stage) => stage.command !== undefined)) {
-    const install = () => show(name, null, 'nice', [process.execPath, ...command, '--prepare']);
+    const install = async () =>
+      show(
+        name,
+        null,
+        'nice',
+        ['node', ...command, '--prepare'],
+        await environmentOf(SHIPPED_NODE),
+      );
     // The suite repeats an installation that failed, and then reports the error itself.
     previous = previous.then(install).catch(() => {});
     installations.set(name, previous);

@@ -68,6 +68,7 @@ jobs:
             kafka,
             released,
             upstream,
+            node-20,
             node-24,
             node-newest,
             site,
@@ -81,9 +82,10 @@ jobs:
           persist-credentials: false
           # The suite of released commits reads them from the history.
           fetch-depth: ${{ matrix.stage == 'released' && '0' || '1' }}
+      # .ci/run installs any other version of Node that a stage needs.
       - uses: actions/setup-node@v6
         with:
-          node-version: "20"
+          node-version: "24"
           cache: npm
       - uses: actions/setup-java@v5
         with:
@@ -118,7 +120,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: "20"
+          node-version: "24"
           cache: npm
       - run: npm run suite -- simulate --seeds 10000 --minutes 60
       - run: npm run suite -- soak --minutes 60

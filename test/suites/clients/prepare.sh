@@ -103,10 +103,12 @@ install_node_clients() {
 confluent_javascript() {
   node
   local package=$here/node/node_modules/@confluentinc/kafka-javascript
-  [ -e "$package/build/Release/confluent-kafka-javascript.node" ] && return
   local version prefix kept gyp
   version=$(command node -p "require('$package/package.json').version + '-node' + process.versions.modules")
   kept=$CLIENTS_CACHE/confluent-javascript-$version
+  [ -e "$package/build/$version" ] && return
+  # A binding loads only on the Node version that it was built for.
+  rm -rf "$package/build"
   if [ ! -d "$kept" ]; then
     gyp=$(dirname "$(readlink -f "$(command -v npm)")")/../node_modules/node-gyp/bin/node-gyp.js
     prefix=$(command node -p 'require("path").resolve(process.execPath, "../..")')
@@ -126,6 +128,7 @@ confluent_javascript() {
   fi
   rm -rf "$package/build"
   cp -a "$kept" "$package/build"
+  touch "$package/build/$version"
 }
 
 go() {

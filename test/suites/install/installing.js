@@ -2,7 +2,7 @@
 // and uses the native codecs, also from a script of a Compose stack.
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { keptPackages, nodeOf, ownNode } from '../../support/kept-packages.js';
+import { keptPackages, nodeOf, OLDEST_NODE, ownNode } from '../../support/kept-packages.js';
 import { temporaryDirectory } from '../../support/run.js';
 import { checkSeededStack } from '../../support/seeded-stack.js';
 import { BUILD_TIMEOUT_MS, here, nodes, packedFile, repository, run } from './project.js';
@@ -90,15 +90,15 @@ export const installingCases = [false, true].flatMap((isGit) =>
   Object.entries(managers).flatMap(([name, manager]) => {
     if (isGit && isWithoutFiles(name)) return [];
     const refusal = isGit ? REFUSALS[name] : undefined;
-    // npm's installation runs on every Node version. The other managers install the same files, so one version is
-    // enough.
-    const majors = name === 'npm' && !isGit ? nodes : [ownNode];
+    // npm's installation runs on every Node version. The other managers install the same files, so the oldest is
+    // enough: a dependency may refuse it.
+    const majors = name === 'npm' && !isGit ? nodes : [OLDEST_NODE];
     return majors.map((major) => ({
       table: 'Installing',
       row: `${isGit ? 'git URL' : 'packed file'}, ${name}`,
       column: `Node ${major}`,
       // A git install builds the package, which takes minutes on a small machine.
-      isQuick: name === 'npm' && major === ownNode && !isGit,
+      isQuick: name === 'npm' && [OLDEST_NODE, ownNode].includes(major) && !isGit,
       run: () =>
         refusal === undefined ? install(manager, isGit, major) : refuse(manager, refusal, major),
     }));

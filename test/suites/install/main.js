@@ -1,6 +1,6 @@
 // Tests the package as users consume it: installing it, testing with it, and compiling against it. The short form uses this
-// Node and npm, npm 12, every test runner, and the oldest and newest compilers. `--all` adds every package manager, git URLs,
-// every Node and compiler, and the publishing rehearsal. test/support/suite.js has the options, besides:
+// Node and npm, an installation on the oldest Node, npm 12, every test runner, and the oldest and newest compilers. `--all` adds
+// every package manager, git URLs, every Node and compiler, and the publishing rehearsal. test/support/suite.js has the options, besides:
 //
 //   --release DIR   the output of `npm run release`. Default: build what the cases need
 import { runSuite, selectByPattern } from '../../support/suite.js';

@@ -1,7 +1,7 @@
-// Runs the tests of the code that uses Node's private APIs on the other supported Node versions. Node 20 has no zstd,
-// so that code would otherwise never run.
+// Runs the tests of the code that uses Node's private APIs on the newer Node versions. CI runs `npm test` on Node 20,
+// which has no zstd, so that code would otherwise never run.
 import { join } from 'node:path';
-import { nodeOf, ownNode } from '../../support/kept-packages.js';
+import { nodeOf, OLDEST_NODE } from '../../support/kept-packages.js';
 import { here, nodes, run } from './project.js';
 
 const root = join(here, '../../..');
@@ -19,7 +19,7 @@ const VITEST = [
 ];
 
 export const newerNodeCases = nodes
-  .filter((major) => major !== ownNode)
+  .filter((major) => major !== OLDEST_NODE)
   .map((major) => ({
     table: 'Own tests',
     row: "Node's private APIs",

@@ -3,16 +3,9 @@
 import assert from 'node:assert/strict';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { NPMS, pathWithNpm } from '../../support/kept-packages.js';
 import { root, temporaryDirectory } from '../../support/run.js';
-import {
-  BUILD_TIMEOUT_MS,
-  here,
-  NPMS,
-  packedFile,
-  pathWithNpm,
-  repository,
-  run,
-} from './project.js';
+import { BUILD_TIMEOUT_MS, here, packedFile, repository, run } from './project.js';
 
 const PAGE = readFileSync(join(root, 'docs/installing.md'), 'utf8');
 

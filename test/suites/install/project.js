@@ -1,7 +1,7 @@
 // Provides the package as users get it, as a tarball and as a git repository, and runs commands against it.
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
-import { keptPackages, NEWEST_NODE, nodeOf, ownNode } from '../../support/kept-packages.js';
+import { NEWEST_NODE, OLDEST_NODE, ownNode, SHIPPED_NODE } from '../../support/kept-packages.js';
 import { npmPackage, releaseDirectory } from '../../support/release.js';
 import { root, run as runCommand, temporaryDirectory } from '../../support/run.js';
 import { parseOptions } from '../../support/suite.js';
@@ -12,21 +12,7 @@ export const here = import.meta.dirname;
 export const BUILD_TIMEOUT_MS = 60 * 60_000;
 
 /** The Node versions to test: the oldest supported one, the later LTS releases, and the newest. */
-export const nodes = [...new Set([ownNode, '20', '22', '24', NEWEST_NODE])].sort();
-
-/** The npm versions to test, each with a Node that it supports. */
-export const NPMS = {
-  10: { version: '10.9.11', node: '20' },
-  11: { version: '11.19.1', node: '20' },
-  12: { version: '12.2.3', node: '26' },
-};
-
-/** Resolves to a PATH that begins with this major version of npm and its Node. */
-export async function pathWithNpm(major) {
-  const { version, node } = NPMS[major];
-  const modules = await keptPackages(`npm-${major}`, [`npm@${version}`]);
-  return [join(modules, '.bin'), dirname(await nodeOf(node)), process.env['PATH']].join(delimiter);
-}
+export const nodes = [...new Set([ownNode, OLDEST_NODE, '22', SHIPPED_NODE, NEWEST_NODE])].sort();
 
 /** Runs a command as a CI job would, with the given `node` first on the PATH. */
 export function run(command, args, { cwd = here, env, node = process.execPath, ...rest } = {}) {
@@ -46,7 +32,7 @@ export function edit(path, change) {
 }
 
 /** Returns a function that calls `make` on first use, and caches the result. */
-function once(make) {
+export function once(make) {
   let made;
   return () => {
     made ??= make();

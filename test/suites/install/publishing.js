@@ -9,9 +9,10 @@ import { createInterface } from 'node:readline';
 import { pathToFileURL } from 'node:url';
 import { version } from '../../../config/release/files.js';
 import { hostPlatform } from '../../../config/release/platforms.js';
+import { pathWithNpm } from '../../support/kept-packages.js';
 import { root, temporaryDirectory } from '../../support/run.js';
 import { samplesOf } from '../sdk/workspace.js';
-import { copyOf, edit, pathWithNpm, releaseFiles, run } from './project.js';
+import { copyOf, edit, releaseFiles, run } from './project.js';
 import { rehearseMaven } from './publishing-jars.js';
 import {
   destination,

@@ -115,6 +115,9 @@ export function sqliteDriverProject(name = 'better-sqlite3', version = '12.11.1'
   mkdirSync(project, { recursive: true });
   writeFileSync(join(project, 'package.json'), JSON.stringify({ allowScripts: { [name]: true } }));
   const env = { ...process.env, CFLAGS: '-O0', CXXFLAGS: '-O0' };
+  // node-gyp would download the headers, or take those of another Node from npm's `nodedir`.
+  const prefix = resolve(process.execPath, '../..');
+  if (existsSync(join(prefix, 'include/node'))) env['npm_config_nodedir'] = prefix;
   run('npm', ['install', '--no-audit', '--no-fund', `${name}@${version}`], {
     cwd: project,
     env,
