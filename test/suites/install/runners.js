@@ -1,12 +1,22 @@
 // Runs the examples in docs/examples, each with its test runner.
+import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { nodeOf, ownNode } from '../../support/kept-packages.js';
-import { examples, here, nodes, run } from './project.js';
+import {
+  NEWEST_NODE,
+  nodeOf,
+  OLDEST_NODE,
+  ownNode,
+  SHIPPED_NODE,
+} from '../../support/kept-packages.js';
+import { root, temporaryDirectory } from '../../support/run.js';
+import { examples, here, once, packedFile, run } from './project.js';
+
+/** package.json has Vitest 4, the last version that runs on Node 20. */
+const VITEST_5 = 'vitest@5.1.2';
 
 const bin = (name, ...path) => join(here, 'node_modules', name, ...path);
 const ODRADEK = bin('odradek', 'bin', 'odradek.js');
 const jest = (directory) => [bin('jest', 'bin', 'jest.js'), '--rootDir', directory];
-const vitest = (pool) => [bin('vitest', 'vitest.mjs'), 'run', '--pool', pool];
 /** The first test waits while its host loads code, which takes seconds on a busy machine. */
 const LONG_TIMEOUT = '--testTimeout=60000';
 
@@ -14,6 +24,21 @@ const LONG_TIMEOUT = '--testTimeout=60000';
 const REPORTS = [
   /from kafkajs: orders\(0\), 1 record\n/,
   /from kafkajs: orders-\w{8}\(0\), 1 record\n/,
+];
+
+/** The runs of each Vitest version. `args` follow `vitest run`. */
+const vitestRuns = [
+  { name: 'forks', example: 'vitest', args: ['--pool', 'forks'] },
+  { name: 'threads', example: 'vitest', args: ['--pool', 'threads'] },
+  { name: 'one broker for all', example: 'vitest-shared', args: [] },
+  {
+    name: 'tests that fail',
+    example: '..',
+    args: ['failing', '--root', '.', '--config', 'examples/vitest-shared/vitest.config.ts'],
+    exitCode: 1,
+    prints: [...REPORTS, /2 failed \| 4 passed/],
+  },
+  { name: 'hosted brokers', example: 'vitest-hosted', args: [LONG_TIMEOUT] },
 ];
 
 const runners = [
@@ -26,28 +51,13 @@ const runners = [
     prints: [/orders/],
   },
   { name: 'mocha', example: 'mocha', args: [bin('mocha', 'bin', 'mocha.js'), '*.test.js'] },
-  { name: 'vitest, forks', example: 'vitest', args: vitest('forks') },
-  { name: 'vitest, threads', example: 'vitest', args: vitest('threads') },
-  { name: 'vitest, one broker for all', example: 'vitest-shared', args: vitest('forks') },
-  {
-    name: 'vitest, tests that fail',
-    example: '..',
-    args: [
-      ...vitest('forks'),
-      'failing',
-      '--root',
-      '.',
-      '--config',
-      'examples/vitest-shared/vitest.config.ts',
-    ],
-    exitCode: 1,
-    prints: REPORTS,
-  },
-  {
-    name: 'vitest, hosted brokers',
-    example: 'vitest-hosted',
-    args: [...vitest('forks'), LONG_TIMEOUT],
-  },
+  ...vitestRuns.map(({ name, args, ...rest }) => {
+    return {
+      ...rest,
+      name: `vitest 4, ${name}`,
+      args: [bin('vitest', 'vitest.mjs'), 'run', ...args],
+    };
+  }),
   { name: 'jest', example: 'jest', args: jest('.') },
   { name: 'jest, one broker for all', example: 'jest-shared', args: jest('.') },
   {
@@ -67,20 +77,48 @@ const runners = [
   { name: 'ts-jest', example: 'ts-jest', args: jest('.') },
 ];
 
-export const runnerCases = runners.flatMap(({ name, example, args, exitCode, prints = [] }) =>
-  [...new Set([ownNode, nodes.at(-1)])].map((major) => ({
-    table: 'Testing',
-    row: name,
-    column: `Node ${major}`,
-    isQuick: major === ownNode,
-    run: async () => {
-      const cwd = join(await examples(), example);
-      const node = await nodeOf(major);
-      const options = { cwd, node, exitCode };
-      const text = await run(node, args, options);
-      for (const pattern of prints) {
-        if (!pattern.test(text)) throw new Error(`${pattern} is not in what it prints:\n${text}`);
-      }
-    },
-  })),
-);
+/** Installs a project with the layout of this folder, because `odradek/vitest` imports the Vitest that is beside it. */
+const vitest5Project = once(async () => {
+  const cwd = temporaryDirectory('project');
+  writeFileSync(join(cwd, 'package.json'), '{ "private": true, "type": "module" }\n');
+  cpSync(join(root, 'docs/examples'), join(cwd, 'examples'), { recursive: true });
+  cpSync(join(here, 'failing.test.js'), join(cwd, 'failing.test.js'));
+  const packages = [await packedFile(), VITEST_5, 'kafkajs@2.2.4'];
+  await run('npm', ['install', '--prefer-offline', ...packages], {
+    cwd,
+    node: await nodeOf(SHIPPED_NODE),
+  });
+  return cwd;
+});
+
+async function check({ example, args, exitCode, prints = [] }, directory, major) {
+  const node = await nodeOf(major);
+  const text = await run(node, args, { cwd: join(directory, example), node, exitCode });
+  for (const pattern of prints) {
+    if (!pattern.test(text)) throw new Error(`${pattern} is not in what it prints:\n${text}`);
+  }
+}
+
+/** Defines a case for each Node version. The short form has the first one. */
+function casesOf(row, majors, runOn) {
+  return [...new Set(majors)].map((major, index) => {
+    const column = `Node ${major}`;
+    return { table: 'Testing', row, column, isQuick: index === 0, run: () => runOn(major) };
+  });
+}
+
+export const runnerCases = [
+  ...runners.flatMap((runner) =>
+    casesOf(runner.name, [ownNode, OLDEST_NODE, NEWEST_NODE], async (major) =>
+      check(runner, await examples(), major),
+    ),
+  ),
+  ...vitestRuns.flatMap((runner) =>
+    casesOf(`vitest 5, ${runner.name}`, [SHIPPED_NODE, NEWEST_NODE], async (major) => {
+      const project = await vitest5Project();
+      const args = [join(project, 'node_modules/vitest/vitest.mjs'), 'run', ...runner.args];
+      const prints = [/RUN +v5\./, ...(runner.prints ?? [])];
+      await check({ ...runner, args, prints }, join(project, 'examples'), major);
+    }),
+  ),
+];
