@@ -17,6 +17,7 @@ import {
   affectedServices,
   entersContainers,
   guardData,
+  guardEntry,
   isHarmless,
   needsValidFiles,
 } from '../../containers/docker/data-guard.ts';
@@ -55,14 +56,23 @@ export async function runCompose(words: Words): Promise<void> {
   if (asksVersion || NEEDS_NO_PROJECT.test(command) || hasFlag(commandOptions, 'help'))
     exitLike(await run([...(await findCompose()), asksVersion ? 'version' : command, ...rest]));
   const project = openProject(args);
-  if (project === null) {
-    const name = (options.get('project-name') ?? []).map((it) => `--project-name=${it}`);
-    exitLike(await run([...(await findCompose()), ...name, ...args.passed, command, ...rest]));
-  }
+  if (project === null) exitLike(await runWithoutFile(args));
   // Only this user can read the directory.
   const directory = mkdtempSync(join(tmpdir(), 'odradek-compose-'));
   const remove = (): void => rmSync(directory, { recursive: true, force: true });
   exitLike(await runInProject(args, project, directory).finally(remove));
+}
+
+async function runWithoutFile(args: ComposeArguments): Promise<ExitStatus> {
+  const compose = await findCompose();
+  const name = givenName(args);
+  if (name && entersContainers(args)) guardEntry(args, await listContainers(name));
+  const named = name ? [`--project-name=${name}`] : [];
+  return run([...compose, ...named, ...args.passed, args.command, ...args.rest]);
+}
+
+function givenName({ options }: ComposeArguments): string | undefined {
+  return options.get('project-name')?.at(-1) || process.env['COMPOSE_PROJECT_NAME'] || undefined;
 }
 
 async function runInProject(
@@ -127,8 +137,8 @@ function openProject(args: ComposeArguments): ComposeProject | null {
       environment: process.env,
     });
   } catch (error) {
-    if (error instanceof NoComposeFileError && (isHarmless(args) || entersContainers(args)))
-      return null;
+    const isGuarded = entersContainers(args) && givenName(args) !== undefined;
+    if (error instanceof NoComposeFileError && (isHarmless(args) || isGuarded)) return null;
     throw error;
   }
 }

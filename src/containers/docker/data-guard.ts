@@ -25,6 +25,13 @@ export function entersContainers({ command }: ComposeArguments): boolean {
   return /^(?:exec|cp)$/.test(command);
 }
 
+function mayEnter({ command, services }: ComposeArguments, service: string): boolean {
+  if (services === null) return true;
+  return command === 'exec'
+    ? services[0] === service
+    : services.some((it) => it.startsWith(`${service}:`));
+}
+
 /**
  * Returns whether Compose must accept the files and the named services first. After an error in them, it turns to the
  * project that `COMPOSE_PROJECT_NAME` names, in spite of `--project-name`, and removes whatever has that project's label.
@@ -47,14 +54,12 @@ function deletesVolumes({ command, commandOptions }: ComposeArguments): boolean 
 
 /** Returns the services that a command may create, start, enter or remove. */
 export function affectedServices(
-  { command, services, commandOptions }: ComposeArguments,
+  args: ComposeArguments,
   project: ComposeProject,
   plans: readonly ServicePlan[],
 ): ServicePlan[] {
-  if (services !== null && command === 'exec')
-    return plans.filter(({ name }) => name === services[0]);
-  if (services !== null && command === 'cp')
-    return plans.filter(({ name }) => services.some((it) => it.startsWith(`${name}:`)));
+  if (entersContainers(args)) return plans.filter(({ name }) => mayEnter(args, name));
+  const { command, services, commandOptions } = args;
   const named = services?.map((it) => it.split('=')[0]!);
   if (named === undefined || named.some((name) => !plans.some((it) => it.name === name)))
     return [...plans];
@@ -82,17 +87,15 @@ export function guardData(
     dropsProject(args) ||
     hasFlag(commandOptions, 'remove-orphans') ||
     (isTrue(project.variable('COMPOSE_REMOVE_ORPHANS')) && !entersContainers(args));
-  const isAtRisk = ({ service, image }: ProjectContainer): boolean => {
-    const plan = plans.find(({ name }) => name === service);
+  const isAtRisk = (container: ProjectContainer): boolean => {
+    const plan = plans.find(({ name }) => name === container.service);
     if (plan !== undefined)
       return plan.replacement !== undefined && (removesOrphans || affected.includes(plan));
-    // An image whose tag has moved on is listed by its id.
-    return (
-      removesOrphans && (findImage(image) !== null || /kafka|broker|zoo|redpanda/.test(service))
-    );
+    return removesOrphans && mayBeKafka(container);
   };
   const real = containers.filter((it) => !it.isOurs && isAtRisk(it));
   if (real.length > 0) throw realContainersError(command, real, project, plans);
+  if (startsContainers(args)) refuseRunningBroker(command, plans, containers);
   if (deletesVolumes(args)) refuseRealVolumes(command, affected, plans);
   if (args.services === null && project.hasNameVariable && needsValidFiles(args, project))
     throw new UserError(
@@ -100,6 +103,46 @@ export function guardData(
         `Check them with docker compose ${command} --help, and give each flag without a value`,
     );
   refuseScaling(args, plans);
+}
+
+/**
+ * Guards `exec` and `cp` in a project that Compose finds by its name alone.
+ * @throws {UserError} If the command may enter a container of real Kafka.
+ */
+export function guardEntry(args: ComposeArguments, containers: readonly ProjectContainer[]): void {
+  const real = containers.find((it) => !it.isOurs && mayBeKafka(it) && mayEnter(args, it.service));
+  if (real !== undefined)
+    throw new UserError(
+      `${args.command} was not run, because ${real.name} (${real.image}) may hold real Kafka's data. ` +
+        `Name the project's file with --file, or use docker compose ${args.command}`,
+    );
+}
+
+/** An image whose tag has moved on is listed by its id, so the name of the service counts too. */
+function mayBeKafka({ image, service }: ProjectContainer): boolean {
+  return findImage(image) !== null || /kafka|broker|zoo|redpanda/.test(service);
+}
+
+function startsContainers({ command }: ComposeArguments): boolean {
+  return /^(?:up|run|start|restart|scale|watch)$/.test(command);
+}
+
+/** A client need not depend on the broker, and would write to real Kafka under the name that the user takes for Odradek's. */
+function refuseRunningBroker(
+  command: string,
+  plans: readonly ServicePlan[],
+  containers: readonly ProjectContainer[],
+): void {
+  const replaced = plans.flatMap((it) => (it.part === 'broker' && it.replacement ? it.name : []));
+  const real = containers.filter(
+    (it) => !it.isOurs && it.isRunning && replaced.includes(it.service),
+  );
+  if (real[0] === undefined) return;
+  const services = real.map(({ service }) => service).join(' ');
+  throw new UserError(
+    `${command} was not run, because its containers could write to the real broker ${real[0].name} (${real[0].image}). ` +
+      `Stop it with docker compose stop ${services}, or go on with real Kafka: use docker compose ${command}`,
+  );
 }
 
 /** A real broker cannot open its data without that of its ZooKeeper. */

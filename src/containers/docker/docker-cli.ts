@@ -20,6 +20,8 @@ export type ProjectContainer = {
   readonly service: string;
   readonly image: string;
   readonly isOurs: boolean;
+  /** Also true while it is paused or restarting. */
+  readonly isRunning: boolean;
 };
 
 type Result =
@@ -56,12 +58,13 @@ export async function hasImage(name: string): Promise<boolean> {
 /** Returns the running and the stopped containers of a project. */
 export async function listContainers(project: string): Promise<ProjectContainer[]> {
   const labels = ['com.docker.compose.service', REPLACES_LABEL].map((it) => `{{.Label "${it}"}}`);
-  const format = ['{{.Names}}', '{{.Image}}', ...labels].join('\t');
+  const format = ['{{.Names}}', '{{.Image}}', '{{.State}}', ...labels].join('\t');
   const filter = `label=com.docker.compose.project=${project}`;
   const lines = (await ask('ps', '--all', '--filter', filter, '--format', format)).match(/.+/g);
   return (lines ?? []).map((line) => {
-    const [name = '', image = '', service = '', replaced = ''] = line.split('\t');
-    return { name, image, service, isOurs: replaced !== '' };
+    const [name = '', image = '', state = '', service = '', replaced = ''] = line.split('\t');
+    const isRunning = /^(?:running|paused|restarting)$/.test(state);
+    return { name, image, service, isOurs: replaced !== '', isRunning };
   });
 }
 

@@ -1,6 +1,10 @@
 import { expect, it } from 'vitest';
 import { parseComposeArguments } from '../../../src/containers/docker/compose-arguments.ts';
-import { guardData, needsValidFiles } from '../../../src/containers/docker/data-guard.ts';
+import {
+  guardData,
+  guardEntry,
+  needsValidFiles,
+} from '../../../src/containers/docker/data-guard.ts';
 import type { ProjectContainer } from '../../../src/containers/docker/docker-cli.ts';
 import { broker, plan, ZOOKEEPER } from './planned-project.ts';
 
@@ -15,6 +19,7 @@ const REAL = {
   service: 'kafka',
   image: 'confluentinc/cp-kafka',
   isOurs: false,
+  isRunning: false,
 };
 
 function guard(line: string, containers: readonly ProjectContainer[], kept: string[] = []): void {
@@ -65,6 +70,31 @@ it.each([
 ])('allows %s, which leaves that container alone', (line) =>
   expect(() => guard(line, [REAL])).not.toThrow(),
 );
+
+it.each(['up -d db', 'up --no-deps app', 'run --no-deps app', 'restart --no-deps app', 'start db'])(
+  'refuses %s while the real broker runs, which any container may write to',
+  (line) => {
+    const running = { ...REAL, isRunning: true };
+    expect(() => guard(line, [running])).toThrow(/shop-kafka-1.*docker compose stop kafka,/);
+    expect(() => guard(line, [{ ...running, isOurs: true }])).not.toThrow();
+    expect(() => guard(line, [running], ['kafka'])).not.toThrow();
+    expect(() => guard(line, [{ ...running, service: 'db', image: 'postgres' }])).not.toThrow();
+  },
+);
+
+it.each([
+  ['exec kafka rm -r a', REAL, true],
+  ['cp a queue:/a', { ...REAL, service: 'queue' }, true],
+  ['exec kafka sh', { ...REAL, image: '0123456789ab' }, true],
+  ['exec --later-option db sh', REAL, true],
+  ['exec kafka sh', { ...REAL, isOurs: true }, false],
+  ['exec db kafka', REAL, false],
+  ['exec db sh', { ...REAL, service: 'db', image: 'postgres' }, false],
+])('without a Compose file, %s beside %j is refused: %s', (line, container, isRefused) => {
+  const enter = () => guardEntry(parseComposeArguments(line.split(' ')), [container]);
+  if (isRefused) expect(enter).toThrow("may hold real Kafka's data");
+  else expect(enter).not.toThrow();
+});
 
 it('refuses to remove a real broker of another file as an orphan', () => {
   const orphan = { ...REAL, service: 'queue' };

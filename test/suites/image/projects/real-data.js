@@ -1,6 +1,7 @@
 // Tests that the records of a real Apache Kafka survive `odradek compose`, wherever its container keeps them.
 import assert from 'node:assert/strict';
 import { chmodSync, mkdirSync, readdirSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { run } from '../../../support/run.js';
 import { apacheBroker, buildApacheImage } from './apache-image.js';
@@ -43,6 +44,14 @@ async function keepRecords({ logDir, volume, outlivesContainer, compose }) {
     await project.docker('up --detach');
     assert.match(await project.docker('run --rm app kafka:9092 orders 1 real'), /read real$/m);
     await expectRefusals(project, ['up --detach', 'down --volumes']);
+    assert.match(
+      await project.odradek('run --rm app kafka:9092 orders 1 ours', REFUSED),
+      /could write to the real broker/,
+    );
+    assert.match(
+      await project.odradek(`-p ${project.name} exec kafka true`, { ...REFUSED, cwd: tmpdir() }),
+      /may hold real Kafka's data. Name the project's file/,
+    );
     await project.docker('stop');
     await expectRefusals(project, [
       'up --detach',
