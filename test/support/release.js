@@ -3,6 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { root, run, temporaryDirectory } from './run.js';
 
+const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+
 /**
  * Resolves to the directory `given`. Without one, it builds a release with these options of `npm run release`, in a
  * directory that is removed at exit.
@@ -18,6 +20,13 @@ export async function releaseDirectory(given, ...options) {
 
 /** Resolves to the path of the npm package in the release `given`, or of a newly packed one. */
 export async function npmPackage(given) {
-  const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
   return join(await releaseDirectory(given, '--only', 'npm'), `odradek-${version}.tgz`);
+}
+
+/** Resolves to the path of this machine's executable in the release `given`, or of a newly built one. */
+export async function hostExecutable(given) {
+  const { hostPlatform } = await import('../../config/release/platforms.js');
+  const { name } = hostPlatform();
+  const directory = await releaseDirectory(given, '--only', 'executable', '--platform', name);
+  return join(directory, `odradek-${version}-${name}`);
 }

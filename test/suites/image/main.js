@@ -43,7 +43,7 @@ const cases = [
   ]),
   // The cases with several containers or a JVM run one at a time, so that a small machine has enough resources.
   ...withFlags({ isExclusive: true }, [...composeCases, ...serviceCases, ...replacedImageCases]),
-  ...withFlags({ isExclusive: true }, [...wholeProjectCases, ...realDataCases]),
+  ...withFlags({ isExclusive: true }, [...wholeProjectCases(options.release), ...realDataCases]),
   ...withFlags({ isExclusive: true, isLong: true }, [...moduleCases, ...besideCases]),
 ];
 let daemon;

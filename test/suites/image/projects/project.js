@@ -61,6 +61,12 @@ export class Project {
     this.env = { DOCKER_CONFIG: config, DOCKER_BUILDKIT: '0', ODRADEK_CACHE: cache };
   }
 
+  /** Makes `odradek` run the single executable instead of the npm package. */
+  withExecutable(path) {
+    this.executable = path;
+    return this;
+  }
+
   /** Returns the arguments for Node that run `odradek compose`. */
   argumentsOf(line) {
     return [launcher, 'compose', ...wordsOf(line)];
@@ -68,7 +74,10 @@ export class Project {
 
   /** `line` is a list of words, or a text that is split at spaces. `options` are those of `run`. */
   odradek(line, options) {
-    return run(process.execPath, this.argumentsOf(line), this.optionsWith(options));
+    const [program, ...args] = this.executable
+      ? [this.executable, 'compose', ...wordsOf(line)]
+      : [process.execPath, ...this.argumentsOf(line)];
+    return run(program, args, this.optionsWith(options));
   }
 
   docker(line, options) {

@@ -4,6 +4,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { symlinkSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
+import { hostExecutable } from '../../../support/release.js';
 import { run, temporaryDirectory } from '../../../support/run.js';
 import { until } from '../../../support/until.js';
 import { postgresPrograms } from '../../connect/servers/install.js';
@@ -21,7 +22,8 @@ const ZOOKEEPER = {
   healthcheck: check('zookeeper-shell localhost:2181 ls /'),
 };
 
-export const wholeProjectCases = [
+/** `release` is the directory of `--release`, if any. */
+export const wholeProjectCases = (release) => [
   { name: 'odradek compose: a project with its client in a container', run: playProject },
   ...[
     ['three brokers with ZooKeeper', playCluster],
@@ -29,6 +31,7 @@ export const wholeProjectCases = [
     ["Compose's options, exit codes and signals", () => playOptions()],
     ["Compose's options, with the oldest Compose", () => playOptions(OLDEST_COMPOSE)],
     ['a Compose that is too old', refuseOldCompose],
+    ['the executable builds the image', () => playExecutable(release)],
   ].map(([name, play]) => ({ name: `odradek compose: ${name}`, run: play, isLong: true })),
 ];
 
@@ -86,6 +89,18 @@ async function playProject() {
       );
     },
   );
+}
+
+async function playExecutable(release) {
+  const built = await run('docker', ['image', 'ls', '--quiet', 'odradek.invalid/odradek']);
+  for (const id of built.match(/\S+/g) ?? []) await run('docker', ['image', 'rm', '--force', id]);
+  const app = { image: CLIENT_IMAGE, profiles: ['tools'] };
+  const services = { zookeeper: ZOOKEEPER, kafka: broker('kafka'), app };
+  const project = new Project({ 'compose.yaml': { services } });
+  await project.withExecutable(await hostExecutable(release)).use(async () => {
+    assert.match(await project.odradek('up --detach --wait'), /building the image/);
+    assert.match(await project.odradek('run --rm app kafka:9092 orders 1 first'), /read first$/m);
+  });
 }
 
 async function playCluster() {
