@@ -8,7 +8,8 @@ const NOT_MORE = `${NEXT_OFFSET}. A call that takes the record itself adds the o
 
 const FIXES: Readonly<Record<AuditKind, (terms: Terms) => string>> = {
   sequenceReused: (it) => it.sequences,
-  offsetReset: (it) => `Set ${it.earliest}, and keep records for longer than the group can lag.`,
+  offsetReset: (it) =>
+    `Set ${it.earliest}. If retention has deleted the records, also keep them for longer than the group can lag.`,
   refusedWithoutAck: (it) =>
     `Set ${it.allAcks}, so that the producer sees the error and can retry.`,
   outputMissing: () =>
