@@ -6,9 +6,9 @@ import { logPath } from '../../start/detached/control-files.ts';
 import { spawnDetached } from '../../start/detached/spawn-detached.ts';
 import { printNote } from '../output.ts';
 import { printAnnouncement } from '../start/announce.ts';
+import { problemsIn } from '../start/log-lines.ts';
 import { startupError } from '../start/startup-error.ts';
 import { parseUser } from '../user-argument.ts';
-import { problemsIn, readableLine } from './log-lines.ts';
 
 /** Starts the broker in the background, and prints its addresses when it is ready. */
 export async function startDetached(
@@ -17,10 +17,7 @@ export async function startDetached(
   env: NodeJS.ProcessEnv = process.env,
 ): Promise<void> {
   const announcement = await spawnDetached({ settings, options, env });
-  if ('exit' in announcement) {
-    const reason = announcement.log.split('\n').map(readableLine).join('\n');
-    throw startupError(options, announcement.exit, reason);
-  }
+  if ('exit' in announcement) throw startupError(options, announcement.exit, announcement.log);
   const { pid, warnings, connectUrl, caFile } = announcement;
   if (connectUrl !== undefined) {
     const { awaitConnectors } = await import('../../start/detached/connector-startup.ts');

@@ -8,7 +8,7 @@ import { keptLogPath, readChunk, startOfLastLines } from '../../start/detached/l
 import { choiceError, noBrokerError, select, withSurvey } from '../../start/detached/survey.ts';
 import { projectDirectories } from '../../start/project/project-directories.ts';
 import { type OutputOptions, printNote, writeOut } from '../output.ts';
-import { readableLine } from './log-lines.ts';
+import { readableLine } from '../start/log-lines.ts';
 
 type LogsOptions = OutputOptions & { readonly follow?: boolean; readonly tail?: number };
 

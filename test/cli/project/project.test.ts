@@ -11,7 +11,7 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { problemsIn } from '../../../src/cli/detached/log-lines.ts';
+import { problemsIn } from '../../../src/cli/start/log-lines.ts';
 import { startBroker } from '../../../src/index.ts';
 import { deleteLogDirs } from '../../../src/start/delete-data.ts';
 import { lastLines } from '../../../src/start/detached/log-files.ts';

@@ -1,4 +1,4 @@
-/** Turns the JSON lines of a detached broker's log into text for people. */
+/** Turns the JSON lines of a child broker's log into text for people. */
 import { printableText } from '../output.ts';
 
 type LogRecord = {
