@@ -32,7 +32,7 @@ export const ENVIRONMENT = {
  */
 export const MODULE_PROGRAMS = {
   Java: javaProgram,
-  Go: goProgram,
+  Go: () => goProgram('go'),
   'Node.js': () => nodeProgram(join(programs, 'node', 'main.mjs')),
   Python: pythonProgram,
 };
@@ -91,10 +91,10 @@ async function javaProgram() {
   return ['java', ...flags, '-cp', join(libraries, '*'), join(source, 'Modules.java')];
 }
 
-async function goProgram() {
-  const program = join(cache, 'go-modules');
+export async function goProgram(folder) {
+  const program = join(cache, `${folder}-modules`);
   mkdirSync(cache, { recursive: true });
-  await run('go', ['build', '-C', join(programs, 'go'), '-o', program, '.']);
+  await run('go', ['build', '-C', join(programs, folder), '-o', program, '.']);
   return [program];
 }
 

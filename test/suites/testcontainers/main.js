@@ -5,6 +5,7 @@ import { root, run, temporaryDirectory } from '../../support/run.js';
 import { parseOptions, runSuite, selectByPattern } from '../../support/suite.js';
 import {
   ENVIRONMENT,
+  goProgram,
   MODULE_PROGRAMS,
   nodeProgram,
   play,
@@ -55,6 +56,13 @@ async function check(install) {
 const options = parseOptions();
 const all = Object.entries(MODULE_PROGRAMS).map(([name, install]) => {
   return { name, install, run: () => check(install) };
+});
+const installCurrentGo = () => goProgram('go-current');
+all.push({
+  name: "Go's current library",
+  isLong: true,
+  install: installCurrentGo,
+  run: () => check(installCurrentGo),
 });
 all.push({ name: 'a schema registry on a network', install: installRegistry, run: checkRegistry });
 all.push({
