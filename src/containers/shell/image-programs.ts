@@ -11,6 +11,7 @@ import { NeedsDockerError } from '../errors.ts';
 import { KAFKA_ENTRY_POINT, REDPANDA_ENTRY_POINT } from '../image/images.ts';
 import { REDPANDA_CONFIG_FILE } from '../image/redpanda-options.ts';
 import { parseZookeeperConnect } from '../image/server-list.ts';
+import { isNativeImage, NATIVE_KAFKA, runNativeKafka } from './apache-image.ts';
 import { kcat } from './kcat.ts';
 import type { ServerCall, Startup } from './machine.ts';
 import { isListening, type Process, type Program, unsupported } from './process.ts';
@@ -111,6 +112,9 @@ const PROGRAMS: ReadonlyMap<string, Program> = new Map(
 
 export function findImageProgram(path: string, { machine }: Process): Program | undefined {
   if (path === KAFKA_ENTRY_POINT) return runKafka;
+  if (path === NATIVE_KAFKA && isNativeImage(machine.image))
+    return (args, process) =>
+      runNativeKafka(args, process, (environment) => runServer({}, { ...process, environment }));
   if (START_SCRIPT.test(path))
     return (args, process) => {
       matchArgs(path, /^$/, args);

@@ -5,6 +5,7 @@
  */
 import { basename, resolve } from 'node:path/posix';
 import { storedText } from '../../base/text/decode-text.ts';
+import { findApacheScript } from './apache-image.ts';
 import { FILE_UTILITIES } from './file-utilities.ts';
 import { mayReplaceImageProgram } from './image-files.ts';
 import { findImageProgram, IMAGE_SCRIPTS } from './image-programs.ts';
@@ -87,7 +88,7 @@ function findProgram(name: string, process: Process): Program | undefined {
 function findScript(name: string, process: Process): string | null {
   const path = resolve(process.directory, name);
   if (process.machine.files.has(path)) return storedText(readFile(path, process));
-  return IMAGE_SCRIPTS.get(path) ?? null;
+  return IMAGE_SCRIPTS.get(path) ?? findApacheScript(path, process);
 }
 
 /** Returns the shell and the options of a script's `#!` line, and refuses an interpreter that is not a shell. */

@@ -1,5 +1,6 @@
 /** `test` and `[`. Up to four arguments, POSIX decides by their number which are operators. More are parsed. */
 import { resolve } from 'node:path/posix';
+import { isNativeImage, NATIVE_KAFKA } from './apache-image.ts';
 import { isDirectory } from './files.ts';
 import { type Process, readFile, unsupported } from './process.ts';
 
@@ -112,6 +113,8 @@ export function holdsUnary(operator: string, operand: string, process: Process):
   if (path === '/dev/null') return /[aer]/.test(operator);
   if (isDirectory(path, process)) return operator !== '-f';
   process.startup?.onStep({ kind: 'image-path', command: `test ${operator}`, path });
+  if (path === NATIVE_KAFKA && image.vendor === 'apache')
+    return isNativeImage(image) && operator !== '-d';
   const [, place, tool = ''] = /^\/opt\/(bitnami\/)?kafka\/bin\/(.+)\.sh$/.exec(path) ?? [];
   if (tools.kafkaToolNames.includes(tool))
     return (place ? /^(?:bitnami|soldevelo)/ : /^(?:apache|wurstmeister)/).test(image.vendor);

@@ -49,7 +49,9 @@ function findAdvancedFeature(step: Step): string | null {
   if (step.kind === 'syntax') return findAdvancedSyntax(step.node);
   if (step.kind === 'image-path') {
     const { command, path } = step;
-    return path.startsWith(command === 'cd' ? '/etc/' : '/opt/') ? `${command} ${path}` : null;
+    return path.startsWith(command.startsWith('test') ? '/opt/' : '/etc/')
+      ? `${command} ${path}`
+      : null;
   }
   const [path = '', ...args] = step.words;
   const name = /(?:kafka|zookeeper)-[^/]*$/.test(path) ? basename(path, '.sh') : basename(path);

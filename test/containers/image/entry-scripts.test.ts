@@ -384,3 +384,50 @@ describe('strict mode', () => {
     expect((await start('apache/kafka', derived, { strict: false })).warnings).toEqual([]);
   });
 });
+
+describe("the steps of Apache's run script, as Quarkus Dev Services call them", () => {
+  const NATIVE = 'apache/kafka-native:4.2.0';
+  const KAFKA = '/opt/kafka/kafka.Kafka';
+  const CONFIGURE = ['bash-config', 'configureDefaults', 'configure']
+    .map((name) => `. /etc/kafka/docker/${name}`)
+    .join('\n');
+  const SETUP = `${KAFKA} -Duser.name=appuser setup --default-configs-dir /etc/kafka/docker \\
+    --mounted-configs-dir /mnt/shared/config --final-configs-dir /opt/kafka/config`;
+  const START = `${KAFKA} start --config /opt/kafka/config/server.properties -Dkafka.logs.dir=/logs`;
+  const startWith = (image: string, ...lines: string[]) =>
+    start(image, KRAFT, { command: ['bash', '-c', lines.join('\n')] });
+
+  it.each([
+    [NATIVE, 2],
+    ['apache/kafka:4.2.0', 3],
+  ])('only the native image has kafka.Kafka: %s', async (image, partitions) => {
+    const { config } = await startWith(
+      image,
+      `if [ -f ${KAFKA} ]; then`,
+      ...[CONFIGURE, 'export KAFKA_NUM_PARTITIONS=2', SETUP, `exec ${START} \${KAFKA_OPTS-}`],
+      'else KAFKA_NUM_PARTITIONS=3 /etc/kafka/docker/run; fi',
+    );
+    expect(config.int('num.partitions')).toBe(partitions);
+  });
+
+  it('the broker has the variables of setup, and not those of start', async () => {
+    const lines = [`KAFKA_NUM_PARTITIONS=2 ${SETUP}`, `KAFKA_NUM_PARTITIONS=3 ${START}`];
+    expect((await startWith(NATIVE, ...lines)).config.int('num.partitions')).toBe(2);
+  });
+
+  it.each([
+    ['start without setup', NATIVE, [START], 'kafka.Kafka start'],
+    ['another directory', NATIVE, [`${SETUP}/mine`, START], 'kafka.Kafka setup'],
+    ['another system property', NATIVE, [SETUP, `${START} -Da=b`], '-Da=b'],
+    [
+      'an edit of the generated file',
+      NATIVE,
+      [SETUP, 'echo num.partitions=2 >> /opt/kafka/config/server.properties', START],
+      'server.properties',
+    ],
+    ['an image without the executable', 'apache/kafka', [SETUP, START], KAFKA],
+    ["another vendor's image", CONFLUENT, [CONFIGURE], 'bash-config'],
+  ])('%s needs Docker', async (_, image, lines, reason) => {
+    await expect(startWith(image, ...lines)).rejects.toThrow(reason);
+  });
+});

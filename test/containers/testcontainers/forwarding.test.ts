@@ -185,6 +185,15 @@ it.each([
   expect(routes()).toContain('POST /containers/real/start');
 });
 
+it.each(['[ -f /opt/kafka/kafka.Kafka ]', '. /etc/kafka/docker/configure'])(
+  "a start script that uses the files of Apache's image goes to the daemon by default: %s",
+  async (script) => {
+    const { id } = await run.waiting({ Image: 'apache/kafka-native:4.2.0' });
+    await run.copy(id, 'start.sh', `${script}\n/etc/kafka/docker/run`);
+    expect(routes()).toContain('POST /containers/real/start');
+  },
+);
+
 it.each(['edenhill/kcat:1.7.1', 'alpine/socat', 'alpine/openssl', 'testcontainers/sshd'])(
   '%s goes to the daemon by default',
   async (Image) => {
