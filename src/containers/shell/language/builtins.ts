@@ -39,7 +39,9 @@ export const BUILTINS: ReadonlyMap<string, Builtin> = new Map(
     set: (args, { shell }) => {
       if (args.length === 0) throw unsupported('set');
       const rest = takeOptions(args, shell.options);
-      if (rest.length > 0 || args.includes('--')) shell.args = [shell.args[0] ?? '', ...rest];
+      if (rest.length === 0 && !args.includes('--')) return 0;
+      shell.args = [shell.args[0] ?? '', ...rest];
+      shell.hasSetArgs = true;
       return 0;
     },
     shopt: (args, { shell }) => {

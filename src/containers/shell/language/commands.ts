@@ -198,8 +198,10 @@ async function runFunction(
   if (shell.jump === 'exit') return status;
   land(shell, 'return');
   restore(shell.variables, shell.calls.pop()!.hidden);
-  shell.args = callerArgs;
+  if (shell.jump !== 'errexit' || (shell.hasFailedInText && !context.isForked))
+    shell.args = callerArgs;
   if (shell.jump === 'errexit') return status;
+  shell.hasSetArgs = false;
   shell.unwindsAtExit = unwindsAtExit;
   if (callerTrap !== undefined && !shell.traps.has('ERR')) shell.traps.set('ERR', callerTrap);
   return status;
@@ -207,7 +209,11 @@ async function runFunction(
 
 /** Runs the text of `eval` or `source`. In a condition, Bash suspends the `ERR` trap meanwhile. */
 async function runText(text: string, context: Context): Promise<number> {
-  if (!context.isTested) return runScript(parseScript(text), context);
+  if (!context.isTested) {
+    const status = await runScript(parseScript(text), context);
+    context.shell.hasFailedInText ||= context.shell.jump === 'errexit';
+    return status;
+  }
   const { traps } = context.shell;
   const suspended = traps.get('ERR');
   traps.delete('ERR');
@@ -228,16 +234,17 @@ async function source(words: Args, context: Context, programs: Programs): Promis
   if (text === null && path.includes('/')) return programs.run(words, context);
   if (text === null) throw unsupported(`source ${path}`);
   const callerArgs = shell.args;
-  const ownArgs = args.length > 0 ? [callerArgs[0]!, ...args] : callerArgs;
   const hidden: Hidden = new Map([['BASH_SOURCE', shell.variables.get('BASH_SOURCE')]]);
-  shell.args = ownArgs;
+  if (args.length > 0) shell.args = [callerArgs[0]!, ...args];
+  shell.hasSetArgs = false;
   update(shell, 'BASH_SOURCE', { items: new Map([['0', path]]) });
   const status = await runText(text, { ...context, canReturn: true });
   land(shell, 'return');
   restore(shell.variables, hidden);
+  if (args.length === 0) return status;
   // Outside of a function, the parameters that the script has set stay.
-  if (shell.args === ownArgs || (args.length > 0 && shell.calls.length > 0))
-    shell.args = callerArgs;
+  if (!shell.hasSetArgs || shell.calls.length > 0) shell.args = callerArgs;
+  shell.hasSetArgs = false;
   return status;
 }
 

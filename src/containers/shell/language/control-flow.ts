@@ -55,7 +55,7 @@ export async function runScript(script: Script, context: Context): Promise<numbe
   if (error !== undefined) throw new NeedsDockerError(`its script is invalid (${error.message})`);
   const { commands, text = '' } = script;
   const { shell } = context;
-  const inner = nested(context);
+  const inner = { ...nested(context), isForked: false };
   for (const [at, statement] of commands.entries()) {
     await runList([statement], inner);
     if (shell.jump !== 'discard' || shell.isSubshell) continue;
@@ -151,6 +151,13 @@ function runForked(node: Node, context: Context): Promise<number> {
   return run(node, context, node.type !== 'Command' && node.type !== 'Subshell');
 }
 
+/** A subshell that is the only command of another one shares its process, so the outer one fires no trap for it. */
+function runSubshell({ body }: Bash.Subshell, context: Context): Promise<number> {
+  const [only, other] = body.commands;
+  const isShared = only?.command.type === 'Subshell' && !only.background && other === undefined;
+  return isShared ? run(only.command, context, false) : run(body, context);
+}
+
 /** Returns whether the shell goes on after an assignment to a readonly variable, and no trap learns of it. */
 export function survivesReadonly({ shell: { options, traps }, isInExitTrap }: Context): boolean {
   return !(options.has('posix') || options.has('errexit') || traps.has('ERR') || isInExitTrap);
@@ -164,7 +171,8 @@ async function checkStatus(context: Context, isTrapped: boolean): Promise<void> 
   const { shell, isTested } = context;
   if (shell.status === 0 || isTested) return;
   if (isTrapped) await runTrap('ERR', context);
-  if (exitsOnError(context)) shell.jump ??= 'errexit';
+  // Only the code that runs a text removes the local variables before the `EXIT` trap.
+  if (exitsOnError(context)) shell.jump ??= context.isForked ? 'exit' : 'errexit';
 }
 
 async function runNode(node: Node, context: Context): Promise<number> {
@@ -176,7 +184,7 @@ async function runNode(node: Node, context: Context): Promise<number> {
     case 'BraceGroup':
       return run(node.body, context);
     case 'Subshell':
-      return runToExit({ ...subshell(context), loopCount: 0 }, (it) => run(node.body, it));
+      return runToExit({ ...subshell(context), loopCount: 0 }, (it) => runSubshell(node, it));
     case 'Redirected':
       return runRedirected(node, context);
     case 'Pipeline':

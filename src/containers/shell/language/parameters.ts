@@ -16,8 +16,7 @@ export type Operands = {
   /** Whether the parameter is in double quotes. */
   readonly isQuoted: boolean;
   readonly isDeclaration: boolean;
-  /** The text of the here-document that the parameter is in. */
-  readonly document: string | undefined;
+  readonly isInDocument: boolean;
   expand(word: Bash.Word, isQuoted: boolean): Promise<Piece[]>;
   calculate(word: Bash.Word): Promise<bigint>;
 };
@@ -103,6 +102,8 @@ function joined(
   checkSize(texts.reduce((sum, it) => sum + it.length, 0));
   if (list === undefined) return [{ kind, text: texts[0] ?? '' }];
   const separator = separatorOf(target, part, operands);
+  if (isQuoted && list === '*' && operands.isInDocument)
+    return joinedInDocument(texts, separator, target, part);
   if (isQuoted && list === '*') return [{ kind, text: texts.join(separator) }];
   if (isQuoted && texts.length === 0) return [{ kind: 'none', text: '' }];
   // With an empty `IFS`, Bash joins the shortened items of an array with spaces, and cannot split them again.
@@ -112,14 +113,28 @@ function joined(
   return texts.flatMap((text, at): Piece[] => [...(at > 0 ? [between] : []), { kind, text }]);
 }
 
+/** In a here-document, Bash does not quote `$*`, nor the separators of a list with an operator. */
+function joinedInDocument(
+  texts: readonly string[],
+  separator: string,
+  { name }: Target,
+  { operation }: Parameter,
+): Piece[] {
+  if (operation === undefined || operation.type === 'Default')
+    return [{ kind: name === '*' ? 'expanded' : 'quoted', text: texts.join(separator) }];
+  return texts.flatMap((text, at): Piece[] => [
+    { kind: 'expanded', text: at > 0 ? separator : '' },
+    { kind: 'quoted', text },
+  ]);
+}
+
 /** Returns what joins the items of a list where a word is not split. In Bash, that depends on the operator too. */
 function separatorOf({ name, list }: Target, part: Parameter, operands: Operands): string {
   const [first = ''] = ifsOf(operands.context);
   const type = part.operation?.type ?? (part.prefix === '!' && part.index ? 'Keys' : 'Default');
-  if (operands.document !== undefined) {
-    if (list === '*' && name !== list && type === 'Default') return first;
-    const isSplitAgain = first !== '' && /\$\{?@|\[@\]/.test(operands.document);
-    return list === '*' && /Case|Replace/.test(type) && !isSplitAgain ? first : ' ';
+  if (operands.isInDocument) {
+    const usesIfs = /Case|Replace/.test(type) || (name !== list && type === 'Default');
+    return list === '*' && usesIfs ? first : ' ';
   }
   const isSpaced = type === 'Remove' || (name === list && type !== 'CaseModification');
   if (list === '*' && operands.isDeclaration && !operands.isQuoted && isSpaced) return first || ' ';
@@ -197,8 +212,12 @@ async function modifierOf(
     // Bash takes `[!]]` for two characters when it looks for a match of a fixed length, and so finds none.
     if (/\[[!^]\]/.test(pattern) && glob.hasFixedLength) return (value) => value;
     const template = templateOf(await expand(operation.replacement, false));
+    // Before a search, Bash tests the whole value against a pattern with a star at each end, even if the last is quoted.
+    const mustMatchAll = /^\*.*\\\*$/s.test(isExpandedAnchor ? pattern.slice(1) : pattern);
     return (value) =>
-      replace(value, findMatches(value, glob, anchor || operation.operator), template);
+      mustMatchAll && !glob.matches(value)
+        ? value
+        : replace(value, findMatches(value, glob, anchor || operation.operator), template);
   }
   if (operation?.type !== 'CaseModification' || operation.operand?.text) throw unsupported(text);
   const convert = (it: string): string =>

@@ -69,6 +69,10 @@ export type ShellState = {
   readonly isSubshell: boolean;
   /** `bash -c` undoes its redirections before the `EXIT` trap, unless it exits in a function. Other shells do not. */
   unwindsAtExit: boolean;
+  /** Whether `set` has assigned the parameters since the last `source` began, or a function or a `source` with arguments ended. */
+  hasSetArgs: boolean;
+  /** Whether `set -e` has ended an `eval` or a `source`. Only then does the `EXIT` trap lose a function's parameters. */
+  hasFailedInText: boolean;
   /** The number of loops that `break` or `continue` has yet to reach. */
   jumpLevels: number;
 };
@@ -89,6 +93,8 @@ export type Context = Process & {
   readonly loopCount: number;
   /** True in a function, and in a script that `source` runs. */
   readonly canReturn: boolean;
+  /** True in a subshell, until it runs a text, as `eval` and `$(…)` do. */
+  readonly isForked?: boolean;
   readonly isInExitTrap: boolean;
 };
 
@@ -116,6 +122,8 @@ export function newShell(
     jump: null,
     isSubshell: false,
     unwindsAtExit: false,
+    hasSetArgs: false,
+    hasFailedInText: false,
     jumpLevels: 0,
   };
 }
@@ -133,7 +141,7 @@ export function subshell(context: Context): Context {
     isSubshell: true,
     unwindsAtExit: false,
   };
-  return { ...context, shell: { ...context.shell, ...copies } };
+  return { ...context, isForked: true, shell: { ...context.shell, ...copies } };
 }
 
 /** Returns the context with the directory and the standard streams that its shell has now. */

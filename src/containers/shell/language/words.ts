@@ -8,7 +8,7 @@ import { checkSize, pace } from '../limits.ts';
 import { unsupported } from '../process.ts';
 import { evaluate } from './arithmetic.ts';
 import { expandBraces } from './braces.ts';
-import { fieldsOf, type Piece, patternOf, textOf } from './fields.ts';
+import { fieldsOf, ifsOf, type Piece, patternOf, split, textOf } from './fields.ts';
 import { expandParameter, type Parameter } from './parameters.ts';
 import type { Context } from './shell-state.ts';
 import { lookUp } from './variables.ts';
@@ -16,8 +16,7 @@ import { lookUp } from './variables.ts';
 export type Scope = Context & {
   /** Runs the script of `$(…)` or `<(…)`, and returns its output. */
   substitute(script: Bash.ParsedScript, kind: 'command' | 'process'): Promise<Buffer>;
-  /** The text of the here-document that is being expanded. */
-  readonly document?: string;
+  readonly isInDocument?: boolean;
   /** True for the arguments of `export` and its kin. */
   readonly isDeclaration?: boolean;
 };
@@ -65,9 +64,19 @@ export async function expandPattern(
   return patternOf(await expandPieces(word, scope), quote);
 }
 
-/** Expands the body of a here-document whose delimiter is not quoted. */
+/**
+ * Expands the body of a here-document whose delimiter is not quoted. If it has a list such as `$@`, Bash splits it like a
+ * word and joins the fields with spaces, which changes the lists such as `$*` in it.
+ */
 export async function expandDocument(text: string, scope: Scope): Promise<string> {
-  return textOf(await expandParts(parseDocument(text), true, { ...scope, document: text }));
+  const pieces = await expandParts(parseDocument(text), true, { ...scope, isInDocument: true });
+  if (!/\$@|\$\{!?(?:@|\w+\[@\])(?!:?\+)/.test(text)) return textOf(pieces);
+  const parts = pieces.flatMap((it): Piece[] =>
+    it.text === '' ? [] : [it.kind === 'expanded' ? it : { kind: 'quoted', text: it.text }],
+  );
+  return split(parts, ifsOf(scope) || ' ')
+    .map(textOf)
+    .join(' ');
 }
 
 export async function expandExpression(text: string, scope: Scope): Promise<string> {
@@ -212,9 +221,15 @@ function innerParts({ text, parts }: Bash.GlobPart | Bash.BraceExpansionPart): P
 function requoted(part: Part, isInDocument: boolean): Part[] {
   const { type, text } = part;
   if (type === 'Glob') return innerParts(part).flatMap((it) => requoted(it, isInDocument));
-  if (type === 'AnsiCQuoted' && text.includes("\\'") && isInDocument) throw unsupported(text);
-  if (type !== 'Literal' && type !== 'SingleQuoted') return [part];
-  if (type === 'SingleQuoted' && /[$`"]/.test(text)) throw unsupported(text);
+  // Between further double quotes, a backslash quotes any character.
+  if (type === 'DoubleQuoted' && isInDocument)
+    return part.parts.map((it) =>
+      it.type === 'Literal' ? { ...it, value: it.text.replace(/\\(?:\n|(.))/gs, '$1') } : it,
+    );
+  const isInQuotes = type === 'SingleQuoted' || (type === 'AnsiCQuoted' && isInDocument);
+  if (type !== 'Literal' && !isInQuotes) return [part];
+  if (isInQuotes && (/.[$`"]/s.test(text) || (type === 'AnsiCQuoted' && text.includes("\\'"))))
+    throw unsupported(text);
   return [{ type: 'Literal', text, value: text.replace(/\\(?:\n|([$`"\\}]))/g, '$1') }];
 }
 
@@ -228,17 +243,17 @@ function leavesQuoteOpen({ operation }: Parameter): boolean {
 }
 
 function expandVariable(part: Parameter, isQuoted: boolean, scope: Scope): Promise<Piece[]> {
-  const { document, isDeclaration = false } = scope;
-  if (isQuoted && document === undefined && leavesQuoteOpen(part)) throw unsupported(part.text);
+  const { isInDocument = false, isDeclaration = false } = scope;
+  if (isQuoted && !isInDocument && leavesQuoteOpen(part)) throw unsupported(part.text);
   return expandParameter(part, {
     isDeclaration,
     context: scope,
     isQuoted,
-    document,
+    isInDocument,
     expand: (word, inQuotes) =>
       inQuotes
         ? expandParts(
-            partsOf(word).flatMap((it) => requoted(it, document !== undefined)),
+            partsOf(word).flatMap((it) => requoted(it, isInDocument)),
             true,
             scope,
           )

@@ -100,6 +100,9 @@ export const CONTROL: Generator = {
       'echo end $? $v',
     ].join('\n'),
   examples: [
+    `set -E; trap 'echo err' ERR; ( (exit 3) ); ( false )`,
+    `f() { :; }; for s in 'set -- r' 'set -- r; f' shift; do echo "$s" >s; set -- a; . ./s b c; echo $*; done`,
+    `set -e; f() { local v=l; false; }; t='echo $v $#'; trap "$t" EXIT; (trap "$t" EXIT; f a) | cat; f a b`,
     'set -e; f() { false; echo $?; }; echo "$(f)"',
     `sh -ec 'x=$(false; echo a); echo late'; echo $?`,
     'trap "exit 1" ERR; false; echo late',
