@@ -8,6 +8,12 @@ import { InputError, LineSplitter, splitAtCarriageReturns } from './input-lines.
 /** Parses a line into a record. Returns null for a line that should be skipped. */
 export type LineParser = (line: Buffer, lineNumber: number) => ProducerRecord | null;
 
+/** A parser that may have to ask a server. Only a promise is awaited, which keeps the other parsers fast. */
+export type WaitingLineParser = (
+  line: Buffer,
+  lineNumber: number,
+) => ProducerRecord | null | Promise<ProducerRecord>;
+
 /**
  * After an input chunk below this size, the producer is flushed at once, because the input is probably interactive.
  * Larger chunks come from a file and are batched.
@@ -18,18 +24,24 @@ const FLUSH_BELOW_BYTES = 32 * 1024;
 export async function produceInput(
   producer: Producer,
   topic: string,
-  parse: LineParser,
+  parse: WaitingLineParser,
   isJson: boolean,
   onRefusal: () => void,
 ): Promise<void> {
   const splitter = new LineSplitter();
   const progress = new Progress(process.stdin.isTTY === true);
-  const append = (record: ProducerRecord): number => producer.append(topic, record);
   let lineCount = 0;
   const addLines = async (lines: readonly Buffer[]): Promise<void> => {
     for (const line of isJson ? lines.flatMap(splitAtCarriageReturns) : lines) {
       lineCount++;
-      addLine(line, lineCount, parse, append);
+      try {
+        const parsed = parse(line, lineCount);
+        const record = parsed instanceof Promise ? await parsed : parsed;
+        if (record !== null) producer.append(topic, record);
+      } catch (error) {
+        if (!(error instanceof UserError) || error instanceof InputError) throw error;
+        throw new InputError(`line ${lineCount}: ${error.message}`);
+      }
       if (producer.isFull) await producer.waitForBufferSpace();
     }
   };
@@ -49,19 +61,4 @@ export async function produceInput(
     throw error;
   }
   progress.clear();
-}
-
-function addLine(
-  line: Buffer,
-  lineNumber: number,
-  parse: LineParser,
-  append: (record: ProducerRecord) => void,
-): void {
-  try {
-    const record = parse(line, lineNumber);
-    if (record !== null) append(record);
-  } catch (error) {
-    if (!(error instanceof UserError) || error instanceof InputError) throw error;
-    throw new InputError(`line ${lineNumber}: ${error.message}`);
-  }
 }

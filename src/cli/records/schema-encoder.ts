@@ -5,7 +5,6 @@ import type { ProducerRecord } from '../../client/producer/producer-types.ts';
 import type { ValueType } from '../../schema/core/data/value-type.ts';
 import { NATURAL, type View } from '../../schema/core/data/view.ts';
 import { InvalidRecordError, InvalidSchemaError } from '../../schema/core/parsed-schema.ts';
-import type { RegisteredSchema } from '../../schema/core/registered-schema.ts';
 import { topicSubject } from '../../schema/core/subject-strategy.ts';
 import { isSubjectMissing } from '../../schema/schema-source.ts';
 import { Serde } from '../../schema/serde.ts';
@@ -74,15 +73,7 @@ async function openEncoder(
   messageName: string | undefined,
   view: View,
 ): Promise<PartEncoder> {
-  return encoderOf(await serde.byVersion(subject, 'latest'), subject, messageName, view);
-}
-
-export function encoderOf(
-  registered: RegisteredSchema,
-  subject: string,
-  messageName: string | undefined,
-  view: View,
-): PartEncoder {
+  const registered = await serde.byVersion(subject, 'latest');
   const schema = withUserErrors(subject, () => registered.forMessage(messageName ?? null));
   return {
     type: withUserErrors(subject, () => schema.codec.valueType()),

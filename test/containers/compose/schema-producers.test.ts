@@ -65,18 +65,20 @@ async function firstRecords(brokers: string[], count: number): Promise<unknown[]
 
 it("Confluent's console producers register their schemas and write the wire format", async () => {
   const program = startWith(`
+    kafka-avro-console-producer ${TARGET} --property 'value.schema="int"' </dev/null
+    echo | kafka-avro-console-producer ${TARGET} --property 'value.schema="int"' && exit 1
     echo '["null", "long"]' > value.avsc
     printf '"k"|{"long": 3}\\n"k"|null\\n' | kafka-avro-console-producer ${TARGET} --property parse.key=true \\
       --property 'key.separator=|' --property 'key.schema="string"' --property value.schema.file=value.avsc
-    echo '{"a": 1}' | kafka-json-schema-console-producer ${TARGET} --property 'value.schema={"type": "object"}'
+    printf '{"a": 1e1}\\r' | kafka-json-schema-console-producer ${TARGET} --property 'value.schema={"type": "object"}'
     echo '{"a": 5}' | kafka-protobuf-console-producer ${TARGET} --property 'value.schema=syntax = "proto3"; message M { int32 a = 1; }'
     printf 'k\\t{"long": 1}\\n' | kafka-avro-console-producer ${TARGET} --property parse.key=true --property value.schema.id=2 \\
       --property key.serializer=org.apache.kafka.common.serialization.StringSerializer`);
-  // Each has the magic byte and the schema id. The last record has an earlier schema than its subject's latest.
+  // A producer without a record registers nothing. Each has the magic byte and the schema id. The last record has an earlier schema than its subject's latest.
   expect(await firstRecords(await program.serving(), 5)).toEqual([
     ['0000000001026b', '00000000020206'],
     ['0000000001026b', undefined],
-    [undefined, `0000000003${Buffer.from('{"a":1}').toString('hex')}`],
+    [undefined, `0000000003${Buffer.from('{"a":1E+1}').toString('hex')}`],
     [undefined, '0000000004000805'],
     ['6b', '00000000020202'],
   ]);
@@ -86,8 +88,10 @@ it("Confluent's console producers register their schemas and write the wire form
 it.each([
   ['--property value.subject.name.strategy=x', '--property value.subject.name.strategy`'],
   [`--property 'value.schema="long"'`, 'does not match the schema of t-value'],
-])('a console producer with %s fails the stack', async (options, message) => {
-  const program = startWith(`echo '"x"' | kafka-avro-console-producer ${TARGET} ${options}`);
+])('a console producer with %s ends the whole script', async (options, message) => {
+  const program = startWith(
+    `echo '"x"' | kafka-avro-console-producer ${TARGET} ${options} || true`,
+  );
   expect(await once(program.child, 'close')).toEqual([1, null]);
   expect(program.output).toContain(message);
 });

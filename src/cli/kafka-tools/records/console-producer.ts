@@ -3,7 +3,7 @@ import { UserError } from '../../../base/user-error.ts';
 import type { ProducerOptions } from '../../../client/producer/producer-types.ts';
 import { CONSOLE_READERS } from '../../../schema/core/console-readers.ts';
 import { openProducer } from '../../records/produce.ts';
-import { type LineParser, produceInput } from '../../records/produce-input.ts';
+import { produceInput, type WaitingLineParser } from '../../records/produce-input.ts';
 import { readClientProperties } from '../client-properties.ts';
 import {
   CONNECTION_OPTIONS,
@@ -72,14 +72,15 @@ export const consoleProducerTool: KafkaTool = {
     await withToolClient(options, async (client) => {
       const topic = options.find('topic')!;
       const producer = await openProducer(client, topic, producerOptions);
-      await produceInput(producer, topic, parse, false, () => {});
+      const isJson = (options.find('line-reader') ?? LINE_READER) !== LINE_READER;
+      await produceInput(producer, topic, parse, isJson, () => {});
       await producer.flush();
     });
     return 0;
   },
 };
 
-async function openLineReader(options: ToolOptions): Promise<LineParser> {
+async function openLineReader(options: ToolOptions): Promise<WaitingLineParser> {
   const className = options.find('line-reader') ?? LINE_READER;
   const schemaType = CONSOLE_READERS.find((it) => it.className === className)?.schemaType;
   if (className !== LINE_READER && schemaType === undefined)

@@ -48,9 +48,7 @@ export function newLineReader(properties: ReadonlyMap<string, string>): LinePars
       headers:
         headers === null || headers === reader.nullMarker
           ? []
-          : headers
-              .split(reader.headersSeparator)
-              .map((pair) => parseHeader(pair, lineNumber, reader)),
+          : splitHeaders(headers, reader).map((pair) => parseHeader(pair, lineNumber, reader)),
       timestampMs: Date.now(),
       partition: null,
     } satisfies ProducerRecord;
@@ -85,6 +83,12 @@ function configure(properties: ReadonlyMap<string, string>): Reader {
     headersKeySeparator: separators['headers.key.separator'],
     nullMarker: nullMarker === undefined ? undefined : toByteText(nullMarker),
   };
+}
+
+/** Java's `split` drops the empty parts at the end, unless the text has no separator. */
+function splitHeaders(text: ByteText, { headersSeparator }: Reader): ByteText[] {
+  const pairs = text.split(headersSeparator);
+  return text === '' ? [text] : pairs.slice(0, pairs.findLastIndex((it) => it !== '') + 1);
 }
 
 function toBytes(text: ByteText, { nullMarker }: Reader): Buffer | null {
