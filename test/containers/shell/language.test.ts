@@ -122,7 +122,6 @@ it.each([
   [': >/etc/kafka/a.properties; ls /etc/kafka', '`ls /etc/kafka`'],
   ["echo \"${u:-$'\\''}\"", '`${u:-'],
   ['set -e; readonly a=1; a=2', 'readonly variable a'],
-  ["echo aa | LANG=C grep 'a\\B*'", '`a\\B*`'],
   ["read a b <<< 'x \\  \\ '", 'escaped blanks'],
   ['sed -n 1l', '`sed 1l`'],
   ["jq 'map(.a)'", '`jq map(.a)`'],

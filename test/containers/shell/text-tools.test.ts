@@ -44,10 +44,8 @@ it.each([
   ],
   ['echo 9007199254740993 | jq .', 'above 2^53'],
   [`echo € | sed 's/a*/-/g'`, 'between the bytes of a character'],
-  [`echo .a | grep -w -e '^.' -e '^'`, '`grep -w -e ^. -e ^`'],
-  [`echo '{"a' | grep -oE '{"a'`, '`grep -oE {"a`'],
-  [String.raw`echo abc | sed -E 's/(\b.)+//'`, 'repeats an anchor or a word boundary'],
-  [String.raw`echo ' aa' | grep -E '(\<a)+'`, String.raw`(\<a)+`],
+  [String.raw`echo aaa | grep -E '(^a)+\1'`, 'a back-reference and a repeated anchor'],
+  [String.raw`echo a | sed 's/a/\U&/'`, String.raw`sed s/a/\U&/`],
 ])('the interpreter refuses the costly or inexact script %#', async (script, reason) => {
   expect(await interpret(script, INTERPRETER)).toEqual({
     refusal: expect.stringContaining(reason),

@@ -1,9 +1,11 @@
 /** The operator `=~` of Bash's `[[`. */
 import { type Process, unsupported } from '../process.ts';
 import { decoderFor } from './charset.ts';
-import { InvalidPatternError, parsePattern } from './pattern-parser.ts';
+import { InvalidPatternError, parsePattern, type Syntax } from './pattern-parser.ts';
 import { Pattern, Search } from './patterns.ts';
 import { bytesOf, runInterruptibly } from './tool.ts';
+
+const SYNTAX: Syntax = { kind: 'extended', program: 'bash', matcher: 'library', isMultibyte: true };
 
 /** Escapes a quoted part of the expression. A backslash before any other character could make an operator, such as `\<`. */
 export function escapePattern(text: string): string {
@@ -20,7 +22,7 @@ export async function matchInBash(
   if ([source, text].some((it) => decoderFor(environment)(bytesOf(it)) !== it))
     throw unsupported('=~ with other characters than ASCII in the locale C');
   try {
-    const pattern = new Pattern(parsePattern(source, { kind: 'extended', program: 'bash' }));
+    const pattern = new Pattern(parsePattern(source, SYNTAX), 'groups');
     const match = await runInterruptibly(new Search(pattern, text).next(), signal);
     return match?.groups ?? [];
   } catch (error) {

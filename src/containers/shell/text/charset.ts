@@ -46,6 +46,10 @@ export function decoderFor(environment: ReadonlyMap<string, string>): Decoder {
   return locale === 'C' || locale === 'POSIX' ? decodeSingleBytes : decodeUtf8;
 }
 
+export function isMultibyte(decode: Decoder): boolean {
+  return decode === decodeUtf8;
+}
+
 export function decodeSingleBytes(bytes: string): string {
   return HIGH_BYTE.test(bytes) ? escaped(checkedSize(bytes), SINGLE_BYTES) : bytes;
 }
@@ -82,8 +86,17 @@ export function encode(text: string): string {
     .join('');
 }
 
-export function isInvalid(code: number): boolean {
-  return code >= INVALID_BYTES && code < SINGLE_BYTES;
+/** Returns the number of UTF-16 units of the character at a position, or 1 at the end. */
+export function widthAt(text: string, position: number): number {
+  return (text.codePointAt(position) ?? 0) > 0xffff ? 2 : 1;
+}
+
+export function characterAt(text: string, position: number): string {
+  return text.slice(position, position + widthAt(text, position));
+}
+
+export function characterBefore(text: string, position: number): string {
+  return text.slice(Math.max(position - widthAt(text, position - 2), 0), position);
 }
 
 export function hasInvalidBytes(text: string): boolean {

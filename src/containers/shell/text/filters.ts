@@ -3,7 +3,7 @@ import type { Program } from '../process.ts';
 import { decodeSingleBytes } from './charset.ts';
 import { grep } from './grep.ts';
 import { jq } from './jq.ts';
-import { InvalidPatternError, parsePattern } from './pattern-parser.ts';
+import { InvalidPatternError, parsePattern, type Syntax } from './pattern-parser.ts';
 import { Pattern } from './patterns.ts';
 import { sed } from './sed.ts';
 import { bytesOf, type Call, ExitError, linesOf, programOf, type Work } from './tool.ts';
@@ -17,6 +17,12 @@ const AWK_PROGRAM = /^ *(?:\/((?:\\.|[^\\/\n])+)\/ *)?\{ *print +\$(\d{1,4}|NF) 
 const AWK_PATTERN =
   /^\^?(?:(?:[\w :=,@"'.-]|\\[t./*+?$[\]]|\[\^?(?:\\t|\w-\w|[\w :.,])+\])[*+?]?)+\$?$/;
 const AWK_PATTERN_CHARS_MAX = 200;
+const AWK_SYNTAX: Syntax = {
+  kind: 'extended',
+  program: 'sed',
+  matcher: 'library',
+  isMultibyte: false,
+};
 
 export const FILTERS: ReadonlyMap<string, Program> = new Map(
   Object.entries({ awk, cut, egrep, grep, head, jq, sed, sort, tail, tr, wc }).map(
@@ -52,9 +58,7 @@ function* awk(call: Call): Work<number> {
 function awkPattern(source: string, call: Call): Pattern {
   if (source.length > AWK_PATTERN_CHARS_MAX || !AWK_PATTERN.test(source)) call.refuse();
   try {
-    return new Pattern(
-      parsePattern(source.replaceAll('\\t', '\t'), { kind: 'extended', program: 'sed' }),
-    );
+    return new Pattern(parsePattern(source.replaceAll('\\t', '\t'), AWK_SYNTAX), 'test');
   } catch (error) {
     if (error instanceof InvalidPatternError) call.refuse();
     throw error;

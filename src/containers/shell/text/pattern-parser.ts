@@ -1,17 +1,22 @@
-/** Parses POSIX basic and extended regular expressions, with GNU's extensions. */
+/**
+ * Parses POSIX basic and extended regular expressions, with GNU's extensions.
+ *
+ * GNU's `grep` and `sed` give a pattern to two matchers, which disagree where POSIX leaves the meaning open. The
+ * `library` is that of C, and finds the extent and the groups of a match. The `automaton` only selects lines, and takes a
+ * part that it cannot handle for any text.
+ */
 import { UserError } from '../../../base/user-error.ts';
 import { unsupported } from '../process.ts';
 import { CLASSES, encode, hasInvalidBytes, isWordCharacter } from './charset.ts';
 
 export type Syntax = {
   readonly kind: 'basic' | 'extended' | 'fixed';
-  /** The programs disagree about the expressions that POSIX leaves undefined. */
+  /** The programs also disagree about the expressions that POSIX leaves undefined. */
   readonly program: 'grep' | 'sed' | 'bash';
+  readonly matcher: 'library' | 'automaton';
+  /** False in the locale `C`. */
+  readonly isMultibyte: boolean;
   readonly ignoresCase?: boolean;
-  /** The highest group to which a replacement of `sed` refers. */
-  readonly groupCountMin?: number;
-  /** For `-w` and `-x`, `grep` puts the pattern in a group, which an unmatched parenthesis would close. */
-  readonly isWrapped?: boolean;
 };
 
 /** Tests the characters before and after a position. They are empty at the ends of the text. */
@@ -23,15 +28,23 @@ export type Node =
   | { readonly type: 'sequence' | 'choice'; readonly items: readonly Node[] }
   | { readonly type: 'group'; readonly index: number; readonly body: Node }
   | { readonly type: 'reference'; readonly index: number; readonly fold: (text: string) => string }
-  | { readonly type: 'repeat'; readonly min: number; readonly max: number; readonly body: Node };
+  | { readonly type: 'repeat'; readonly min: number; readonly max: number; readonly body: Node }
+  /** A part that the matcher cannot handle byte by byte. The automaton's `body` accepts more than the part does. */
+  | { readonly type: 'complex'; readonly body: Node };
 
 export type ParsedPattern = { readonly root: Node; readonly groupCount: number };
+
+/** An item in brackets. `digits` is a class or a range of digits, and a `symbol` has the form `[.a.]` or `[=a=]`. */
+type Member = {
+  readonly kind: 'ascii' | 'wide' | 'digits' | 'set' | 'symbol';
+  readonly accepts: (character: string) => boolean;
+};
 
 /** The real program rejects the pattern too. */
 export class InvalidPatternError extends UserError {}
 
-/** `[:space:]` in place of `[[:space:]]`. */
-export class BareClassError extends InvalidPatternError {}
+/** Stands for the character after a text that is only the start of a line. */
+export const CUT = '\uffff';
 
 const REPEAT_MAX = 32_767;
 const PATTERN_CHARS_MAX = 100_000;
@@ -41,17 +54,32 @@ const STACKED_REPEATS_MAX = 8;
 const SPACE = CLASSES.get('space')!;
 export const AT_START: Node = assertion((before) => before === '');
 export const AT_END: Node = assertion((_, after) => after === '');
+const NOTHING: Node = { type: 'sequence', items: [] };
+const ANYTHING: Node = {
+  type: 'complex',
+  body: { type: 'repeat', min: 0, max: Infinity, body: { type: 'character', accepts: () => true } },
+};
+const WORD_START = boundary(false, true);
+const WORD_END = boundary(true, false);
+/** As in the library, these two are choices. */
+const WORD_EDGE: Node = { type: 'choice', items: [WORD_START, WORD_END] };
+const NO_WORD_EDGE: Node = {
+  type: 'choice',
+  items: [boundary(true, true), boundary(false, false)],
+};
 const ESCAPES: ReadonlyMap<string, Node> = new Map([
   ['w', character(isWordCharacter)],
   ['W', character((it) => !isWordCharacter(it))],
   ['s', character((it) => SPACE.test(it))],
   ['S', character((it) => !SPACE.test(it))],
-  ['b', boundary((before, after) => before !== after)],
-  ['B', boundary((before, after) => before === after)],
-  ['<', boundary((before, after) => !before && after)],
-  ['>', boundary((before, after) => before && !after)],
+  ['b', WORD_EDGE],
+  ['B', NO_WORD_EDGE],
+  ['<', WORD_START],
+  ['>', WORD_END],
+]);
+const ANCHORS: ReadonlyMap<string, Node> = new Map([
   ['`', AT_START],
-  ["'", AT_END],
+  ["'", assertion((_, after) => after === '' || after === CUT)],
 ]);
 
 export function assertion(holds: Assertion): Node {
@@ -59,24 +87,21 @@ export function assertion(holds: Assertion): Node {
 }
 
 function character(accepts: (character: string) => boolean): Node {
-  return { type: 'character', accepts };
+  return { type: 'character', accepts: (it) => !hasInvalidBytes(it) && accepts(it) };
 }
 
 /** Beside a word boundary, the C library takes an invalid byte for a character of Latin-1. */
-function boundary(holds: (followsWord: boolean, precedesWord: boolean) => boolean): Node {
+function boundary(followsWord: boolean, precedesWord: boolean): Node {
   const isWord = (it: string): boolean => isWordCharacter(hasInvalidBytes(it) ? encode(it) : it);
-  return assertion((before, after) => holds(isWord(before), isWord(after)));
+  return assertion(
+    (before, after) => isWord(before) === followsWord && isWord(after) === precedesWord,
+  );
 }
 
-export function isAnchor(node: Node): boolean {
-  return node === AT_START || node === AT_END;
-}
-
-function replaceWordBoundaries(node: Node, replacement: Node): Node {
-  if (node.type === 'assertion') return isAnchor(node) ? node : replacement;
-  if ('body' in node) return { ...node, body: replaceWordBoundaries(node.body, replacement) };
-  if (!('items' in node)) return node;
-  return { ...node, items: node.items.map((it) => replaceWordBoundaries(it, replacement)) };
+function isAssertion(node: Node): boolean {
+  return node.type === 'complex'
+    ? node.body === NOTHING || isAssertion(node.body)
+    : node.type === 'assertion' || node === WORD_EDGE || node === NO_WORD_EDGE;
 }
 
 /** @throws {InvalidPatternError} */
@@ -88,11 +113,9 @@ class Parser {
   private readonly source: string;
   private readonly syntax: Syntax;
   private readonly isBasic: boolean;
-  private readonly hasWordEdge: boolean;
+  private readonly isLibrary: boolean;
   private at: number = 0;
   private depth: number = 0;
-  /** The real programs report this error only if there is no other. */
-  private bareClass: string | undefined;
   private groupCount: number = 0;
   /** The groups that a back-reference may name here. Only the first nine have a name. */
   private closedGroups: number[] = [];
@@ -101,19 +124,16 @@ class Parser {
     this.source = source;
     this.syntax = syntax;
     this.isBasic = syntax.kind === 'basic';
-    this.hasWordEdge = /\\[<>]/.test(source);
+    this.isLibrary = syntax.matcher === 'library';
   }
 
   parse(): ParsedPattern {
     if (this.source.length > PATTERN_CHARS_MAX) this.refuse();
-    const root: Node =
+    const body: Node =
       this.syntax.kind === 'fixed'
         ? { type: 'sequence', items: [...this.source].map((it) => this.literal(it)) }
         : this.choice();
-    if (this.groupCount < (this.syntax.groupCountMin ?? 0))
-      this.fail('the replacement refers to a group that is missing');
-    if (this.bareClass !== undefined)
-      throw new BareClassError(`a class needs two pairs of brackets: [[${this.bareClass}]]`);
+    const root = this.isLibrary && this.syntax.ignoresCase ? this.complex(body) : body;
     return { root, groupCount: this.groupCount };
   }
 
@@ -130,38 +150,55 @@ class Parser {
     return { type: 'choice', items };
   }
 
+  /** The library never repeats an assertion. The automaton does, except at the start of a basic expression. */
   private sequence(): Node {
     const items: Node[] = [];
-    while (this.at < this.source.length && !this.sees('|') && !(this.depth > 0 && this.sees(')'))) {
-      const atom = this.atom(items.length === 0);
-      // One of the two matchers of `grep` repeats a word boundary, and the other takes the operator for a character.
-      const isBoundary = atom.type === 'assertion' && !isAnchor(atom);
-      if (isBoundary && this.syntax.program === 'grep' && [...'*+?'].some((it) => this.sees(it)))
-        this.refuse();
-      items.push(atom.type === 'assertion' ? atom : this.repeated(atom));
+    let isLeading = true;
+    let hasOperand = false;
+    while (!this.endsBranch() && !(this.depth > 0 && this.sees(')'))) {
+      const atom: Node =
+        (hasOperand ? null : this.strayOperator()) ?? this.atom(items.length === 0);
+      isLeading &&= isAssertion(atom);
+      hasOperand = !isAssertion(atom) || !(this.isLibrary || (this.isBasic && isLeading));
+      items.push(hasOperand ? this.repeated(atom) : atom);
     }
     return { type: 'sequence', items };
+  }
+
+  private endsBranch(): boolean {
+    return this.at === this.source.length || this.sees('|');
+  }
+
+  /**
+   * Handles the operators that have nothing to repeat. In a basic expression they stand for themselves. In an extended one
+   * of `grep`, the library skips them, also the brace of `{"id"`, and the automaton repeats the empty text.
+   */
+  private strayOperator(): Node | null {
+    const seesOperator = (): boolean =>
+      [...(this.isBasic ? '{' : '{*+?')].some((it) => this.sees(it));
+    if (!seesOperator()) return null;
+    if (this.syntax.program !== 'grep') this.fail('invalid preceding regular expression');
+    if (this.isBasic) return null;
+    if (!this.isLibrary) return NOTHING;
+    while (seesOperator()) this.at++;
+    return this.endsBranch() ? NOTHING : null;
   }
 
   private atom(isFirst: boolean): Node {
     if (this.take('(')) return this.group();
     if (this.sees(')') && (this.isBasic || this.syntax.program === 'sed')) this.fail('unmatched )');
-    if (this.sees(')') && this.syntax.isWrapped) this.refuse();
-    if (this.sees('{') || (!this.isBasic && [...'*+?'].some((it) => this.sees(it))))
-      this.checkLeadingOperator();
     const next = this.next();
     if (next === '.') return character(() => true);
     if (next === '[') return this.bracket();
     if (next === '\\') return this.escape();
     if (next === '^' && (!this.isBasic || isFirst)) return AT_START;
-    const isLast = this.at === this.source.length || this.sees('|') || this.sees(')');
-    return next === '$' && (!this.isBasic || isLast) ? AT_END : this.literal(next);
+    return next === '$' && (!this.isBasic || this.isAtEnd()) ? AT_END : this.literal(next);
   }
 
-  /** Only `grep` allows an operator that has nothing to repeat. A brace then stands for itself, as in `{"id"`. */
-  private checkLeadingOperator(): void {
-    if (this.syntax.program !== 'grep') this.fail('invalid preceding regular expression');
-    if (!/^\{(?![\d,}])/.test(this.source.slice(this.at))) this.refuse();
+  /** The automaton also takes a `|` or a `)` without a backslash for the end of a basic expression. */
+  private isAtEnd(): boolean {
+    if (this.endsBranch() || this.sees(')')) return true;
+    return !this.isLibrary && /^[|)]./s.test(this.source.slice(this.at, this.at + 2));
   }
 
   private group(): Node {
@@ -176,24 +213,33 @@ class Parser {
 
   private escape(): Node {
     const next = this.next() || this.fail('trailing backslash');
-    if (!/[1-9]/.test(next)) return ESCAPES.get(next) ?? this.literal(next);
+    const known = ESCAPES.get(next);
+    if (known !== undefined) return this.complex(known);
+    // The library folds the case of the text, but not that of an escaped letter.
+    if (/[a-z]/.test(next) && this.isLibrary) return character((it) => this.fold(it) === next);
+    if (!/[1-9]/.test(next)) return ANCHORS.get(next) ?? this.literal(next);
+    if (!this.isLibrary) return ANYTHING;
     if (!this.closedGroups.includes(Number(next))) this.fail('invalid back reference');
     return { type: 'reference', index: Number(next), fold: (it) => this.fold(it) };
   }
 
+  /** Marks a part that needs the tables of a multibyte locale. */
+  private complex(body: Node): Node {
+    if (!this.syntax.isMultibyte) return body;
+    if (this.isLibrary) return { type: 'complex', body };
+    return isAssertion(body) ? { type: 'complex', body: NOTHING } : ANYTHING;
+  }
+
   private repeated(atom: Node): Node {
+    const isStrict = this.isBasic && this.isLibrary && this.syntax.program === 'sed';
     for (let body = atom, count = 0; count < STACKED_REPEATS_MAX; count++) {
-      if (count > 0 && this.isBasic && this.syntax.program === 'sed')
-        if (this.sees('*') || this.sees('{')) this.fail('invalid preceding regular expression');
+      if (count > 0 && isStrict && (this.sees('*') || this.sees('{')))
+        this.fail('invalid preceding regular expression');
       const bounds = this.bounds();
       if (bounds === null) return body;
-      // With `\<` or `\>`, the C library loses matches once a search reaches a repeated word boundary.
-      if (bounds[1] > 1 && this.hasWordEdge)
-        body = replaceWordBoundaries(
-          body,
-          assertion(() => this.refuse()),
-        );
-      body = { type: 'repeat', min: bounds[0], max: bounds[1], body };
+      const [min, max] = bounds;
+      const isSame = (min === 1 && max === 1) || (body === ANYTHING && max > 0);
+      if (!isSame) body = { type: 'repeat', min, max, body };
     }
     return this.refuse();
   }
@@ -203,12 +249,17 @@ class Parser {
     if (this.take('+')) return [1, Infinity];
     if (this.take('?')) return [0, 1];
     if (!this.sees('{')) return null;
-    const form = this.isBasic ? /^\\\{(\d*)(,?)(\d*)\\\}/ : /^\{(\d*)(,?)(\d*)\}/;
-    const [all, low, comma, high] = form.exec(this.source.slice(this.at)) ?? [];
-    if (all === undefined && !this.isBasic && this.syntax.program === 'grep') return null;
+    const form = this.isBasic ? /^\\\{(\d*)(,?)(\d*)(\\\})?/ : /^\{(\d*)(,?)(\d*)(\})?/;
+    const [all, low, comma, high, closing] = form.exec(this.source.slice(this.at))!;
     const min = Number(low);
     const max = comma ? Number(high || Infinity) : min;
-    if (all === undefined || !(low || comma) || min > max) this.fail('invalid content of {}');
+    if (closing === undefined || !(low || comma) || min > max) {
+      // In an extended expression of `grep`, a brace that starts no interval stands for itself.
+      const isMistake = closing !== undefined || this.source[this.at + all.length] === ',';
+      if (!this.isBasic && this.syntax.program === 'grep' && !(this.isLibrary && isMistake))
+        return null;
+      this.fail('invalid content of {}');
+    }
     if (Math.max(min, Number(high)) > REPEAT_MAX) this.fail('regular expression too big');
     this.at += all.length;
     return [min, max];
@@ -218,37 +269,52 @@ class Parser {
     const isNegated = this.source[this.at] === '^';
     if (isNegated) this.at++;
     const start = this.at;
-    const members: ((character: string) => boolean)[] = [];
+    const members: Member[] = [];
     do members.push(this.member(this.at === start));
     while (this.source[this.at] !== ']');
     if (members.length > MEMBERS_MAX) this.refuse();
     const content = this.source.slice(start, this.at++);
-    if (this.syntax.program !== 'bash' && /^:[^-[]*[^-[:][^-[]*:$/.test(content.slice(0, 200)))
-      this.bareClass ??= content;
-    return character((it) => members.some((accepts) => accepts(it)) !== isNegated);
+    const hasOnly = (...kinds: Member['kind'][]): boolean =>
+      members.every((it) => kinds.includes(it.kind));
+    if (!this.isLibrary && hasOnly('ascii', 'wide') && /^:+[^:].*:$/s.test(content))
+      this.fail(`a class needs two pairs of brackets, as in [[${content}]],`);
+    if (!this.isLibrary && members.some((it) => it.kind === 'symbol')) return ANYTHING;
+    const node = character((it) => members.some(({ accepts }) => accepts(it)) !== isNegated);
+    const isSimple = this.isLibrary
+      ? hasOnly('ascii', 'symbol')
+      : hasOnly('ascii', 'wide', 'digits');
+    return isSimple && !isNegated ? node : this.complex(node);
   }
 
-  private member(isFirst: boolean): (character: string) => boolean {
+  private member(isFirst: boolean): Member {
+    const start = this.at;
     const low = this.element();
-    const isRange = (): boolean => /^-[^\]]/.test(this.source.slice(this.at, this.at + 2));
     if (low === '-' && !isFirst && this.source[this.at] !== ']') this.fail('invalid range end');
-    if (!isRange())
-      return typeof low === 'string'
-        ? (it) => this.fold(it) === this.fold(low)
-        : (it) => low.test(it);
-    this.at++;
-    const high = this.element();
+    if (/^-[^\]]/.test(this.source.slice(this.at, this.at + 2))) {
+      this.at++;
+      return this.range(low, this.element());
+    }
+    if (typeof low !== 'string')
+      return {
+        kind: low === CLASSES.get('digit') ? 'digits' : 'set',
+        accepts: (it) => low.test(it),
+      };
+    const kind = this.at - start > low.length ? 'symbol' : low > '\x7f' ? 'wide' : 'ascii';
+    return { kind, accepts: (it) => this.fold(it) === this.fold(low) };
+  }
+
+  /** The library folds the case of a range's ends, and the automaton that of its members. */
+  private range(low: string | RegExp, high: string | RegExp): Member {
     if (typeof low !== 'string' || typeof high !== 'string') this.fail('invalid range end');
-    // The order of other characters depends on the version of the C library.
-    if (/[^\0-\x7f]/.test(low + high)) this.refuse();
+    if (this.syntax.isMultibyte && /[^\0-\x7f]/.test(low + high))
+      this.fail('invalid collation character');
     const [first, last] = [this.fold(low), this.fold(high)];
     if (first > last) this.fail('invalid range end');
-    if (
-      low > high ||
-      last.charCodeAt(0) - first.charCodeAt(0) !== high.charCodeAt(0) - low.charCodeAt(0)
-    )
-      this.refuse();
-    return (it) => this.fold(it) >= first && this.fold(it) <= last;
+    const kind = /^\d\d$/.test(low + high) ? 'digits' : 'set';
+    if (this.isLibrary || !this.syntax.ignoresCase)
+      return { kind, accepts: (it) => this.fold(it) >= first && this.fold(it) <= last };
+    const includes = (it: string): boolean => it >= low && it <= high;
+    return { kind, accepts: (it) => includes(it.toLowerCase()) || includes(it.toUpperCase()) };
   }
 
   /** Reads a character or a class in brackets. */
@@ -260,7 +326,8 @@ class Parser {
     if (end < 0) this.fail('unmatched [');
     const name = this.source.slice(this.at + 1, end);
     this.at = end + 2;
-    if (mark !== ':') return /^[ -~]$/.test(name) ? name : this.refuse();
+    if (mark !== ':')
+      return encode(name).length === 1 ? name : this.fail('invalid collation character');
     const isFolded = this.syntax.ignoresCase && (name === 'upper' || name === 'lower');
     return CLASSES.get(isFolded ? 'alpha' : name) ?? this.fail('invalid character class name');
   }

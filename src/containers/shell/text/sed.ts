@@ -1,7 +1,7 @@
 /** GNU `sed`, for one input. */
 import { resolve } from 'node:path/posix';
 import { NeedsDockerError } from '../../errors.ts';
-import { type Decoder, decoderFor, encode } from './charset.ts';
+import { type Decoder, decoderFor, encode, isMultibyte } from './charset.ts';
 import { type Match, type Pattern, Search } from './patterns.ts';
 import { type Address, type Command, parseScript, type Substitution } from './sed-script.ts';
 import { bytesOf, type Call, linesOf, type Work } from './tool.ts';
@@ -16,21 +16,23 @@ const CONFLUENT_SCRIPT = /^\/etc\/confluent\/docker\/(?:configure|ensure)$/;
 export function* sed(call: Call): Work<number> {
   const options = call.options('Ee:i::nr', 2);
   const operands = [...options.operands];
-  const script = options.has('e')
-    ? options.all('e').join('\n')
-    : (operands.shift() ?? call.refuse());
+  const parts = options.has('e') ? options.all('e') : [operands.shift() ?? call.refuse()];
   const [path = '-', other] = operands;
   const suffix = options.all('i').at(-1);
   // Scripts remove the checks for ZooKeeper from Confluent's scripts, which have none here.
-  if (suffix === '' && CONFLUENT_SCRIPT.test(path) && /\/d$|zk-ready/.test(script)) return 0;
+  if (suffix === '' && CONFLUENT_SCRIPT.test(path) && /\/d$|zk-ready/.test(parts.join('\n')))
+    return 0;
   const isEditable = !/^(?:-$|\/dev\/)/.test(path) && !/[*/]/.test(suffix ?? '');
   if (other !== undefined || (suffix !== undefined && !isEditable)) call.refuse();
-  // An `-e` that ends in a backslash would continue in the next one.
-  if (options.all('e').some((it, at, all) => at < all.length - 1 && it.endsWith('\\')))
-    call.refuse();
   const { machine, directory, environment } = call.process;
   const decode = decoderFor(environment);
-  const commands = parseScript(decode(bytesOf(script)), options.has('E') || options.has('r'));
+  const commands = parseScript(
+    parts.map((it) => decode(bytesOf(it))),
+    {
+      kind: options.has('E') || options.has('r') ? 'extended' : 'basic',
+      isMultibyte: isMultibyte(decode),
+    },
+  );
   const data = call.read(path, EXIT_CODE_MISSING_FILE);
   const editor = new Editor(commands, options.has('n'), decode);
   if (suffix === undefined) call.stopReading(path, data, yield* editor.run(data, call), true);
@@ -115,29 +117,28 @@ class Editor {
 
 function* matches(address: Address, { text, number, isLast }: Cycle): Work<boolean> {
   if (address === '$') return isLast;
-  return typeof address === 'number' ? address === number : yield* address.test(text);
+  if (typeof address === 'number') return address === number;
+  return (yield* address.library.test(text)) && (yield* address.automaton.test(text));
 }
 
 /** After an empty match, GNU's program advances by one byte, and may find the next match inside a character. */
 function* splitsCharacter(pattern: Pattern, { start, end }: Match, text: string): Work<boolean> {
-  if (end > start || !/^[^\p{ASCII}\p{Cs}]/u.test(text.slice(end, end + 2))) return false;
-  const search = new Search(pattern, '\udc80\udc80');
-  for (let match = yield* search.next(); match !== null; match = yield* search.next())
-    if (match.start === 1) return true;
-  return false;
+  const isBeforeWide = end === start && /^[^\p{ASCII}\p{Cs}]/u.test(text.slice(end, end + 2));
+  return isBeforeWide && (yield* pattern.matchesInsideCharacters());
 }
 
 /** Returns whether it has replaced anything. */
 function* substitute(action: Substitution, cycle: Cycle): Work<boolean> {
-  const { pattern, replacement, occurrence, isGlobal } = action;
-  const search = new Search(pattern, cycle.text);
+  const { expression, replacement, occurrence, isGlobal } = action;
+  const { library, automaton } = expression;
+  const search = new Search(library, cycle.text);
   let [result, copiedEnd, previousEnd, count] = ['', 0, -1, 0];
   while (isGlobal || count < occurrence) {
     const match = yield* search.next();
-    if (match === null) break;
+    if (match === null || (previousEnd < 0 && !(yield* automaton.test(cycle.text)))) break;
     const goesOn = isGlobal || count + 1 < occurrence;
     const isVisible = replacement.length > 0 || occurrence > 1;
-    if (goesOn && isVisible && (yield* splitsCharacter(pattern, match, cycle.text)))
+    if (goesOn && isVisible && (yield* splitsCharacter(library, match, cycle.text)))
       throw new NeedsDockerError(
         'its `sed` replaces empty matches between the bytes of a character',
       );

@@ -9,7 +9,7 @@ import { GLOBS, WORDS } from './language/words.ts';
 import type { Generator } from './random.ts';
 import { FILTERS } from './text/filters.ts';
 import { JQ } from './text/jq.ts';
-import { BASH_MATCH, GREP, SED } from './text/patterns.ts';
+import { ASSERTIONS, BASH_MATCH, GREP, SED } from './text/patterns.ts';
 
 export const GENERATORS: Readonly<Record<string, Generator>> = {
   words: WORDS,
@@ -23,6 +23,7 @@ export const GENERATORS: Readonly<Record<string, Generator>> = {
   files: FILES,
   grep: GREP,
   sed: SED,
+  assertions: ASSERTIONS,
   jq: JQ,
   filters: FILTERS,
   'bash-match': BASH_MATCH,

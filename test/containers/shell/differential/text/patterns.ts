@@ -75,7 +75,7 @@ export const GREP: Generator = {
     String.raw`printf 'a b\nab\n' | grep -E '(\b.)+'; echo 'a b' | grep -oE '(\b.)+'`,
     `echo abcd | grep -oE 'a|ab|abc'`,
     `echo '{"state":"RUNNING"}' | grep -E '{"state":"(RUNNING|PAUSED)"}'`,
-    String.raw`printf 'aa\nab\n' | grep '\(.\)\1'`,
+    String.raw`printf 'aa\nab\n' | grep '\(.\)\1'; echo ab | grep -oE '(x?)b\1+'`,
     `echo a | grep 'a\\('; echo $?; grep a missing`,
   ],
 };
@@ -165,6 +165,38 @@ export const SED: Generator = {
     String.raw`printf '\033[1mbold\n' | sed 's/\x1b\[[0-9;]*m//g'`,
     String.raw`sed 's/[:digit:]/\1/'; echo $?; sed 's/[:digit:]//'; echo $?; sed '/[:digit:]\(/d'`,
     `echo a > f; sed -i 's/a/http://b/' f`,
+    String.raw`echo 'a-b d' | sed 's/a\x2eb/\d065\o102/ # comment
+      s/\d/x/ g'; echo é | sed 's/[0-9]*/-/g'; seq 2 | sed '99999999999999999999d;\,1,Id'`,
+    String.raw`for s in 0p 1,p k 'p x' s/a/b/0 's/\(/\U/' 's//a/I' 's/[a-é]//'; do sed "$s"; echo $?; done`,
+  ],
+};
+
+/** Short patterns and texts over a few characters, so that GNU's quirks with assertions and `-w` decide the result. */
+export const ASSERTIONS: Generator = {
+  generate(random) {
+    const atom = (): string =>
+      random.pick(String.raw`a a b . - \w [a-b] a* .? \b \b \B \< \> ^ $ \' \b* ^? {1}`.split(' '));
+    const branch = (): string => random.repeat(random.below(12) ? 1 : 0, 3, atom);
+    const repeat = random.pick(['', '+', '+', '*', '{2}', '{1,2}', '{0,2}']);
+    const extended = `${random.repeat(0, 1, atom)}(${random.repeat(1, 2, branch, '|')})${repeat}${random.repeat(0, 1, atom)}`;
+    const [flag, source] = random.below(3)
+      ? ['-E', extended]
+      : ['', extended.replace(/[(){}|+?]/g, '\\$&')];
+    const line = (): string => random.repeat(0, 6, () => random.pick([...'aaaabb  --*é€']));
+    const command = random.oneOf(
+      () => `grep ${flag} ${random.pick(['', '-o', '-x'])} -- ${quoted(source)}`,
+      () => `grep ${flag} ${random.pick(['-w', '-wo'])} -- ${quoted(source)}`,
+      () => `sed ${flag} ${quoted(random.pick([`s/${source}/<&=\\1>/g`, `/${source}/d`]))}`,
+    );
+    return `echo ${quoted(random.repeat(1, 4, line, '\n'))} | ${random.pick(['', '', 'LC_ALL=C '])}${command}`;
+  },
+  examples: [
+    String.raw`echo abc | sed -E 's/(\b.)+//'; echo ' aa' | grep -E '(\<a)+'; echo aa | grep -oE '(^a|a)+'`,
+    String.raw`printf 'aa\na*\n' >f; grep 'a\B*' f; LANG=C grep 'a\B*' f; grep -c '\B\{,2\}$' f`,
+    `echo .a | grep -w -e '^.' -e '^'; echo a€b | grep -w 'x*'; echo a€b | grep -w '[0-9]*'`,
+    String.raw`echo 'a a-bc' | grep -ow 'a\|a-b'; echo a | grep -owx a; echo a | grep -Fowx a`,
+    `for r in '(a*){1,2}' '(a*){0,2}' '(a)$|(a)' '(b*|a)*(a*)'; do echo aa | sed -E "s/$r/<\\1>/"; done`,
+    `echo '{"a' | grep -oE '{"a'; echo 'a{1,2,3}' | grep -E 'a{1,2,3}'`,
   ],
 };
 
