@@ -16,7 +16,7 @@ import { CompletedSetUps } from './completed-set-ups.ts';
 import { brokerDataDirs, createDataDir } from './data-directory.ts';
 import type { ComposeProject } from './file/project.ts';
 import { type HostEndpoint, hostEndpoints, unreachableWarning } from './host-addresses.ts';
-import type { SharedFiles } from './mounted-files.ts';
+import { SharedFiles } from './mounted-files.ts';
 import { isBroker, isStarted, type PlannedService, planServices, servesClients } from './roles.ts';
 import { RunningService } from './running-service.ts';
 import type { Gate } from './script-watch.ts';
@@ -70,7 +70,7 @@ export class ComposeStack {
   private readonly warnings: Set<string> = new Set();
   private readonly starts: Map<RunningService, Promise<void>> = new Map();
   private readonly completions: Map<RunningService, Promise<void>> = new Map();
-  private readonly sharedFiles: SharedFiles = new Map();
+  private readonly sharedFiles: SharedFiles = new SharedFiles();
   /** Null if the data is in memory. */
   private readonly setUps: CompletedSetUps | null;
   private restoring: Promise<void> | undefined;

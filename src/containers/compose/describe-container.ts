@@ -1,5 +1,5 @@
 /** Translates a service of a Compose file to a container of the stack. */
-import { findUtilityImage, type Image, otherImage } from '../image/images.ts';
+import { findUtilityImage, type Image, otherImage, workingDirectoryOf } from '../image/images.ts';
 import type { ContainerDescription } from '../stack/container.ts';
 import type { PlannedService } from './roles.ts';
 import { peerListsOf } from './script-text.ts';
@@ -20,7 +20,7 @@ export function describeContainer(service: PlannedService): ContainerDescription
     command: words,
     peerLists: isServer && image.kind === 'kafka' ? peerListsOf(service) : [],
     user: service.user,
-    directory: service.workingDir,
+    directory: service.workingDir || workingDirectoryOf(image),
     networks: new Map([['compose', service.hosts]]),
     sharedNetwork:
       networkMode === 'host'

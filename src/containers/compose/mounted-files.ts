@@ -2,15 +2,18 @@
 import { existsSync, readdirSync, readFileSync, realpathSync, type Stats, statSync } from 'node:fs';
 import { join, posix, sep } from 'node:path';
 import { NeedsDockerError } from '../errors.ts';
-import { FILES_BYTES_MAX, MemoryFiles } from '../image/memory-files.ts';
+import { FILES_BYTES_MAX, MemoryFiles, type Mode, modeFrom } from '../image/memory-files.ts';
 import type { ComposeMount } from './file/service.ts';
 
 const LISTED_FILES_MAX = 50_000;
 /** The directories that a listing does not enter. Their files can still be read by name. */
 const UNLISTED = /^(?:\.git|\.?venv|node_modules|odradek-.*data)$/;
 
-/** The files that services have written into their mounts, by the volume or the host's path that they stand for. */
-export type SharedFiles = Map<string, () => Buffer>;
+/** What services have changed in their mounts, by the volume or the host's path that each file stands for. */
+export class SharedFiles {
+  readonly readers: Map<string, () => Buffer> = new Map();
+  readonly modes: Map<string, Mode> = new Map();
+}
 
 export class MountedFiles extends MemoryFiles {
   /** The mounted files that have been read. */
@@ -22,7 +25,7 @@ export class MountedFiles extends MemoryFiles {
   private readonly shared: SharedFiles;
   private listing: string[] | undefined;
 
-  constructor(mounts: ReadonlyMap<string, ComposeMount>, shared: SharedFiles = new Map()) {
+  constructor(mounts: ReadonlyMap<string, ComposeMount>, shared: SharedFiles = new SharedFiles()) {
     super();
     this.shared = shared;
     this.sources = [...mounts].sort(([a], [b]) => b.length - a.length);
@@ -42,6 +45,31 @@ export class MountedFiles extends MemoryFiles {
     return super.has(path) || this.findReader(path) !== null;
   }
 
+  /** A listing omits some directories, and does not show what has appeared since. */
+  override hasDirectory(path: string): boolean {
+    const isOnHost = this.findOnHost(path)?.stats.isDirectory() === true;
+    return (isOnHost && !this.removed.has(`${path}/.`)) || super.hasDirectory(path);
+  }
+
+  override modeOf(path: string): Mode {
+    return this.shared.modes.get(this.sharedKeyOf(path)) ?? super.modeOf(path);
+  }
+
+  protected override originalModeOf(path: string): Mode {
+    const mount = this.findMount(path)?.[1];
+    if (mount !== undefined && 'content' in mount)
+      return mount.isExecutable ? 'executable' : 'plain';
+    // Docker Desktop shows every file of Windows as executable.
+    if (process.platform === 'win32') return 'executable';
+    return modeFrom(this.findOnHost(path)?.stats.mode ?? 0);
+  }
+
+  override setMode(path: string, mode: Mode): void {
+    const key = this.sharedKeyOf(path);
+    if (key === '') super.setMode(path, mode);
+    else this.shared.modes.set(key, mode);
+  }
+
   override read(path: string): Buffer {
     return this.findReader(path)?.() ?? super.read(path);
   }
@@ -54,15 +82,19 @@ export class MountedFiles extends MemoryFiles {
   override append(path: string, content: Buffer): void {
     if (this.findReader(path) !== null) this.write(path, this.read(path));
     super.append(path, content);
-    this.hasChangedHostMount ||= 'path' in (this.findMount(path)?.[1] ?? {});
+    this.hasChangedHostMount ||= this.isOnHost(path);
     const key = this.sharedKeyOf(path);
-    if (key !== '' && !path.endsWith('/.')) this.shared.set(key, () => super.read(path));
+    if (key !== '') this.shared.readers.set(key, () => super.read(path));
   }
 
   override remove(path: string): void {
     this.removed.add(path);
-    this.shared.delete(this.sharedKeyOf(path));
+    this.shared.readers.delete(this.sharedKeyOf(path));
     super.remove(path);
+  }
+
+  override isOnHost(path: string): boolean {
+    return 'path' in (this.findMount(path)?.[1] ?? {});
   }
 
   override isMounted(path: string): boolean {
@@ -71,7 +103,7 @@ export class MountedFiles extends MemoryFiles {
 
   /** Returns the host's path for a path in a bind mount, if nothing is there. */
   findMissingSource(path: string): string | null {
-    if (this.has(path) || !('path' in (this.findMount(path)?.[1] ?? {}))) return null;
+    if (this.has(path) || !this.isOnHost(path)) return null;
     const source = this.sharedKeyOf(path);
     return existsSync(source) ? null : source;
   }
@@ -85,13 +117,16 @@ export class MountedFiles extends MemoryFiles {
     const [target = '', mount] = this.findMount(path) ?? [];
     const source =
       mount === undefined || 'content' in mount ? '' : 'path' in mount ? mount.path : mount.volume;
-    return source && join(source, path.slice(target.length));
+    // `join` would drop the name of the entry that stands for a directory.
+    return (
+      source && join(source, path.slice(target.length)) + (path.endsWith('/.') ? `${sep}.` : '')
+    );
   }
 
   private findReader(path: string): (() => Buffer) | null {
     const [target, mount] = this.findMount(path) ?? [];
     if (mount === undefined || this.removed.has(path) || super.has(path)) return null;
-    const written = this.shared.get(this.sharedKeyOf(path));
+    const written = this.shared.readers.get(this.sharedKeyOf(path));
     if (written !== undefined) return written;
     if ('content' in mount) return path === target ? () => Buffer.from(mount.content) : null;
     const found = this.findOnHost(path);
@@ -124,7 +159,9 @@ export class MountedFiles extends MemoryFiles {
     return this.sources.flatMap(([target, mount]) => {
       const root = this.sharedKeyOf(target);
       const keys =
-        root === '' ? [] : [...this.shared.keys()].filter((it) => it.startsWith(root + sep));
+        root === ''
+          ? []
+          : [...this.shared.readers.keys()].filter((it) => it.startsWith(root + sep));
       return [
         ...('volume' in mount ? [`${target}/.`] : []),
         ...keys.map((it) => target + it.slice(root.length).replaceAll(sep, '/')),

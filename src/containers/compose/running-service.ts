@@ -47,6 +47,7 @@ export class RunningService {
     this.service = service;
     this.settings = settings;
     this.files = new MountedFiles(service.mounts, settings.sharedFiles);
+    for (const path of service.tmpfs) this.files.directories.add(path);
     this.topics = setUps?.load(service) ?? null;
     this.isRepeated = setUps !== null && this.topics === null;
     this.watch = new ScriptWatch({

@@ -57,6 +57,7 @@ const LOCAL_REST_PROXY = ['KAFKA_REST_LISTENERS', 'http://0.0.0.0:8082'] as cons
 
 /** The variable that tells Odradek's image which image it replaces. */
 export const REPLACES_VARIABLE = 'ODRADEK_REPLACES';
+export const CONFLUENT_HOME = '/home/appuser';
 export const KAFKA_ENTRY_POINT = '/etc/kafka/docker/run';
 export const REDPANDA_ENTRY_POINT = '/entrypoint.sh';
 
@@ -79,6 +80,12 @@ export function findImage(name: string): Image | null {
 /** `soldevelo` continues Bitnami's images. */
 export function isBitnami({ vendor }: Image): boolean {
   return /^(?:bitnami(?:legacy)?|soldevelo)$/.test(vendor);
+}
+
+/** Returns the image's `WORKDIR`. The root also stands for one that is not known. */
+export function workingDirectoryOf({ vendor, name }: Image): string {
+  const isConfluent = vendor === 'confluentinc' || /(?:^|\/)confluentinc\/cp-/.test(name);
+  return isConfluent && !/^[3-5]\./.test(splitReference(name).tag) ? CONFLUENT_HOME : '/';
 }
 
 export function isConfluentLocal({ name }: Pick<Image, 'name'>): boolean {

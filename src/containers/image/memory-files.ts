@@ -1,5 +1,5 @@
 /** The files that were copied into a container or written by its scripts. They exist only in memory. */
-import { basename, dirname, join } from 'node:path/posix';
+import { basename, dirname, join, resolve } from 'node:path/posix';
 import type * as Tar from 'tar';
 import { loadPackage } from '../../base/load-package.ts';
 import { decodeText } from '../../base/text/decode-text.ts';
@@ -10,10 +10,19 @@ import type { ContainerFiles, Mount } from './container-files.ts';
 export const FILES_BYTES_MAX: number = 256 * 2 ** 20;
 const BLOCK_BYTES = 512;
 
+/** Whether a file can be executed. A script has created a `new` one, which is plain unless it replaces a file of the image. */
+export type Mode = 'executable' | 'plain' | 'new';
+
+/** Files have no owners here, so the permission of any user counts. */
+export function modeFrom(bits: number): Mode {
+  return bits & 0o111 ? 'executable' : 'plain';
+}
+
 export class MemoryFiles implements ContainerFiles {
   readonly mounts: readonly Mount[] = [];
-  /** The files that a script has created and not made executable. */
-  readonly plainPaths: Set<string> = new Set();
+  /** The directories that exist even if no file is in them, such as the working directory. */
+  readonly directories: Set<string> = new Set();
+  private readonly modeByPath: Map<string, Mode> = new Map();
   private readonly chunksByPath: Map<string, Buffer[]> = new Map();
   private readonly sizeByPath: Map<string, number> = new Map();
   private sizeBytes: number = 0;
@@ -24,6 +33,30 @@ export class MemoryFiles implements ContainerFiles {
 
   has(path: string): boolean {
     return this.chunksByPath.has(path);
+  }
+
+  hasDirectory(path: string): boolean {
+    const prefix = `${path}/`;
+    const isBelow = (it: string): boolean => it.startsWith(prefix);
+    return [...this.directories].some((it) => isBelow(`${it}/`)) || this.paths.some(isBelow);
+  }
+
+  modeOf(path: string): Mode {
+    return this.modeByPath.get(path) ?? this.originalModeOf(path);
+  }
+
+  /** Returns the mode of a file that neither an archive nor a script has set. */
+  protected originalModeOf(_path: string): Mode {
+    return 'plain';
+  }
+
+  setMode(path: string, mode: Mode): void {
+    this.modeByPath.set(path, mode);
+  }
+
+  /** Returns whether the path is in a directory of the host. Unlike a volume, that never gets files from the image. */
+  isOnHost(_path: string): boolean {
+    return false;
   }
 
   /** Returns whether a mount hides whatever the image has at the path. */
@@ -79,23 +112,24 @@ export class MemoryFiles implements ContainerFiles {
   /** Adds the regular files of a tar archive, which may be compressed. */
   extract(directory: string, archive: Buffer): Promise<void> {
     const { Parser } = loadPackage('tar') as typeof Tar;
-    return new Promise((resolve, reject) => {
+    return new Promise((succeed, reject) => {
       const parser = new Parser({ strict: true });
       parser.on('entry', (entry: Tar.ReadEntry) => {
-        const path = join('/', directory, entry.path);
+        const path = resolve(join('/', directory, entry.path));
+        if (entry.type === 'Directory') this.directories.add(path);
         if (!entry.type.endsWith('File')) entry.resume();
         else if (this.sizeBytes + entry.size > FILES_BYTES_MAX)
           parser.abort(new Error(`the files exceed ${FILES_BYTES_MAX / 2 ** 20} MiB`));
         else {
           this.write(path, Buffer.alloc(0));
-          this.plainPaths.delete(path);
+          this.setMode(path, entry.mode === undefined ? 'executable' : modeFrom(entry.mode));
           entry.on('data', (chunk) => this.append(path, chunk));
         }
       });
       parser.on('error', ({ message }: Error) =>
         reject(new UserError(`cannot extract the archive: ${message}`)),
       );
-      parser.on('end', resolve).end(archive);
+      parser.on('end', succeed).end(archive);
     });
   }
 

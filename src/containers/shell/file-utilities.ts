@@ -3,8 +3,15 @@ import { randomUUID } from 'node:crypto';
 import { basename, dirname, resolve } from 'node:path/posix';
 import { UserError } from '../../base/user-error.ts';
 import { sleep } from '../../platform/timers.ts';
-import { createFile, isDirectory, makeDirectory, openOutput } from './files.ts';
-import { mayMatchImageFile } from './image-files.ts';
+import {
+  checkAncestors,
+  checkParent,
+  createFile,
+  isDirectory,
+  makeDirectory,
+  openOutput,
+} from './files.ts';
+import { mayHaveImageDirectory, mayMatchImageFile } from './image-files.ts';
 import { pace } from './limits.ts';
 import { type Process, type Program, readFile, reportingErrors, unsupported } from './process.ts';
 import { matchArgs, print } from './utilities.ts';
@@ -102,8 +109,8 @@ function chmod(args: Args, { machine: { files }, directory }: Process): number {
   for (const path of names.map((it) => resolve(directory, it))) {
     const inside = args.includes('-R') ? files.paths.filter((it) => it.startsWith(`${path}/`)) : [];
     for (const it of [path, ...inside]) {
-      if (grants) files.plainPaths.delete(it);
-      else if (/^\d+$|^a?(?:-\w*x|=)/.test(mode) && files.has(it)) files.plainPaths.add(it);
+      if (files.has(it) && (grants || /^\d+$|^a?(?:-\w*x|=)/.test(mode)))
+        files.setMode(it, grants ? 'executable' : 'plain');
     }
   }
   return 0;
@@ -117,6 +124,7 @@ function mkdir(args: Args, process: Process): Promise<number> {
     const exists = !flags.includes('p') && isDirectory(path, process);
     if (exists || name === '' || process.machine.files.has(path))
       throw new UserError(`mkdir: cannot create the directory ${name}`);
+    (flags.includes('p') ? checkAncestors : checkParent)(path, process);
     makeDirectory(path, process);
   });
 }
@@ -134,9 +142,10 @@ function transfer(program: 'cp' | 'mv', args: Args, process: Process): Promise<n
     if (program === 'mv' && isDirectory(source, process)) throw unsupported(`mv ${from}`);
     const content = readFile(source, process);
     if (path === source) throw new UserError(`${program}: ${from} and ${to} are the same file`);
-    const takesMode = program === 'mv' || !files.has(path);
+    const mode = files.modeOf(source);
+    const takesMode = program === 'mv' || (!files.has(path) && mode === 'executable');
     openOutput(path, false, process)(content);
-    if (takesMode) files.plainPaths[files.plainPaths.has(source) ? 'add' : 'delete'](path);
+    if (takesMode) files.setMode(path, mode);
     if (program === 'mv') removeFiles(source, [source], process);
   });
 }
@@ -171,7 +180,10 @@ function list(args: Args, process: Process): number {
   const names = files.paths
     .filter((it) => it.startsWith(prefix))
     .map((it) => it.slice(prefix.length).split('/')[0]!);
-  const isKnown = names.length > 0 && !mayMatchImageFile(operands[0] ?? '', () => true, process);
+  const path = pathOf(operands[0]);
+  const isEmpty = files.hasDirectory(path) && !mayHaveImageDirectory(path, process);
+  const isKnown =
+    (names.length > 0 || isEmpty) && !mayMatchImageFile(operands[0] ?? '', () => true, process);
   if (operands.length > 1 || operands[0] === '' || !isKnown)
     throw unsupported(['ls', ...args].join(' '));
   return print([...new Set(names)].filter((it) => !it.startsWith('.')).sort(), process);

@@ -1,6 +1,7 @@
 /** Opens the container's files for commands. A directory is known by the files in it, or by an entry named `.`. */
-import { resolve } from 'node:path/posix';
+import { dirname, resolve } from 'node:path/posix';
 import { UserError } from '../../base/user-error.ts';
+import { mayHaveImageDirectory } from './image-files.ts';
 import {
   checkPosition,
   type Input,
@@ -15,8 +16,22 @@ import {
 const STANDARD_DIRECTORY = /^\/(?:tmp|etc|usr|var|opt|home)?$/;
 
 export function isDirectory(path: string, { machine }: Process): boolean {
-  const prefix = `${path}/`;
-  return STANDARD_DIRECTORY.test(path) || machine.files.paths.some((it) => it.startsWith(prefix));
+  return STANDARD_DIRECTORY.test(path) || machine.files.hasDirectory(path);
+}
+
+/** Fails if a file is in the way of `path`. */
+export function checkAncestors(path: string, { machine }: Process): void {
+  for (let parent = dirname(path); parent !== '/'; parent = dirname(parent))
+    if (machine.files.has(parent)) throw new UserError(`${path}: Not a directory`);
+}
+
+/** Fails unless the directory of `path` exists, or may exist in the real image. */
+export function checkParent(path: string, process: Process): void {
+  const parent = dirname(path);
+  if (isDirectory(parent, process)) return;
+  checkAncestors(path, process);
+  if (!mayHaveImageDirectory(parent, process))
+    throw new UserError(`${path}: No such file or directory`);
 }
 
 export function makeDirectory(path: string, { machine }: Process): void {
@@ -31,8 +46,9 @@ export function createFile(name: string, process: Process): string {
   if (files.has(path)) return path;
   if (name.endsWith('/') || isDirectory(path, process))
     throw new UserError(`${name}: Is a directory`);
+  checkParent(path, process);
   files.write(path, Buffer.alloc(0));
-  files.plainPaths.add(path);
+  files.setMode(path, 'new');
   return path;
 }
 

@@ -1,5 +1,6 @@
 /** What is known about the files of the real images, which a container does not have here. */
-import { resolve } from 'node:path/posix';
+import { dirname, resolve } from 'node:path/posix';
+import { CONFLUENT_HOME, splitReference, workingDirectoryOf } from '../image/images.ts';
 import { anyOf } from './patterns.ts';
 import type { Process } from './process.ts';
 
@@ -21,18 +22,40 @@ const TYPICAL_NAMES: readonly (readonly [directory: RegExp, names: string])[] = 
   ],
 ];
 
-/**
- * Returns whether the real image may have a file in `directory` whose name `matches`. The root counts only if the script
- * names it, because it is also the working directory where that of the image is not known.
- */
+/** The directories in which the known images have subdirectories, or in which their servers create them. */
+const IMAGE_TREE = anyOf(
+  /^\/(?:s?bin|boot|dev|etc|home|lib\w*|media|mnt|opt|proc|root|run|srv|sys|usr|var)(?:\/|$)/,
+  /^\/(?:apache-zookeeper[^/]*|bitnami|conf|data|datalog|docker-entrypoint[^/]*|kafka|licenses|logs)(?:\/|$)/,
+  /^\/tmp\/[^/]*(?:hsperfdata|kafka|kraft|zookeeper)/,
+);
+/** The images for scripts that have only the usual directories. */
+const BASE_IMAGE = /(?:^|\/)(?:alpine|bash|busybox|curl|debian|ubuntu|cp-[\w-]+)$/;
+
+/** Returns whether the real container may have a directory at `path`, or below it, that is not known here. */
+export function mayHaveImageDirectory(path: string, { machine }: Process): boolean {
+  const { files, image } = machine;
+  // Docker creates a missing source of a mount, so only the directories in it can be missing.
+  if (files.isOnHost(path)) return !files.isOnHost(dirname(path)) && !files.hasDirectory(path);
+  // Confluent's working directory has only hidden files.
+  if (`${path}/`.startsWith(`${CONFLUENT_HOME}/`) && workingDirectoryOf(image) === CONFLUENT_HOME)
+    return path.startsWith(`${CONFLUENT_HOME}/.`);
+  if (path === '/' || IMAGE_TREE.test(path)) return true;
+  const isKnown =
+    image.kind !== 'other' ||
+    image.program !== undefined ||
+    BASE_IMAGE.test(splitReference(image.name).repository);
+  // Any other image may have any directory. Only its `/tmp` is taken to be empty.
+  return !isKnown && !path.startsWith('/tmp/');
+}
+
+/** Returns whether the real image may have a file in `directory` whose name `matches`. */
 export function mayMatchImageFile(
   directory: string,
   matches: (name: string) => boolean,
   process: Process,
 ): boolean {
   const path = resolve(process.directory, directory);
-  if (process.machine.files.isMounted(path) || (path === '/' && !directory.startsWith('/')))
-    return false;
+  if (process.machine.files.isMounted(path)) return false;
   const names = TYPICAL_NAMES.find(([it]) => it.test(path))?.[1].split(' ') ?? [];
   return FULL_DIRECTORY.test(path) || names.some(matches);
 }

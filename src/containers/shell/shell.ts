@@ -74,9 +74,10 @@ function execute(words: readonly string[], process: Process): Promise<number> {
 
 function isExecutable(name: string, { machine, directory }: Process): boolean {
   const path = resolve(directory, name);
-  return (
-    !machine.files.plainPaths.has(path) || IMAGE_SCRIPTS.has(path) || mayReplaceImageProgram(path)
-  );
+  if (!machine.files.has(path)) return true;
+  const mode = machine.files.modeOf(path);
+  if (mode !== 'new') return mode === 'executable';
+  return !machine.files.isOnHost(path) && (IMAGE_SCRIPTS.has(path) || mayReplaceImageProgram(path));
 }
 
 function findProgram(name: string, process: Process): Program | undefined {

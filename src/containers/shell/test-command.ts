@@ -107,7 +107,7 @@ export function holdsUnary(operator: string, operand: string, process: Process):
   if (operand === '') return false;
   if (files.has(path)) {
     if (operand.endsWith('/') || operator === '-d') return false;
-    if (operator === '-x') return !files.plainPaths.has(path);
+    if (operator === '-x') return files.modeOf(path) === 'executable';
     return operator !== '-s' || readFile(path, process).length > 0;
   }
   if (path === '/dev/null') return /[aer]/.test(operator);

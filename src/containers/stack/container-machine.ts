@@ -1,6 +1,7 @@
 /** The part of a container that its processes and its neighbours see: its names, files and ports. */
 
 import { randomBytes } from 'node:crypto';
+import { resolve } from 'node:path/posix';
 import { commandOf, type Image } from '../image/images.ts';
 import { MemoryFiles } from '../image/memory-files.ts';
 import type { Endpoint, Machine, Properties, RouteTable, ScramUser } from '../shell/machine.ts';
@@ -38,6 +39,8 @@ export class ContainerMachine implements NetworkHost, Omit<Machine, 'advertise'>
   readonly id: string = randomBytes(32).toString('hex');
   readonly name: string;
   readonly hostName: string;
+  /** The working directory of the main process. */
+  readonly directory: string;
   readonly address: string;
   readonly image: Image;
   readonly variables: Properties;
@@ -76,6 +79,8 @@ export class ContainerMachine implements NetworkHost, Omit<Machine, 'advertise'>
     this.sharedNetwork = description.sharedNetwork;
     this.ports = new ContainerPorts(description.ports);
     this.files = description.files ?? new MemoryFiles();
+    this.directory = resolve('/', description.directory ?? '');
+    this.files.directories.add(this.directory);
     this.confinement = new Confinement(this.files);
     network.hosts.add(this);
   }

@@ -181,7 +181,7 @@ export class Container extends ContainerMachine implements Startup {
       machine: this,
       startup: null,
       signal: this.life.signal,
-      directory: `/${directory || this.description.directory || ''}`,
+      directory: directory ? `/${directory}` : this.directory,
       environment: new Map([...this.variables, ...(variables ?? [])]),
       depth: 0,
       supervisor: this.description.supervisor,

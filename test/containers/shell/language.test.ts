@@ -117,6 +117,8 @@ it.each([
   ['echo $((1 / 0))', '`$((1 / 0))`'],
   ['seq 5000 | { head -1; cat; }', 'an input that `head` has begun'],
   ['seq 5000 >f; { grep -q 1; cat; } <f', 'an input that `grep` has begun'],
+  ['cd /; for f in *; do echo $f; done', '`*`'],
+  ['cd /; : >f; ls', '`ls`'],
   ['for f in /opt/kafka/bin/*.sh; do echo $f; done', '`/opt/kafka/bin/*.sh`'],
   [': >/etc/kafka/a.properties; cat /etc/kafka/*.properties', '`/etc/kafka/*.properties`'],
   [': >/etc/kafka/a.properties; ls /etc/kafka', '`ls /etc/kafka`'],

@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { posix } from 'node:path';
 import { UserError } from '../../../base/user-error.ts';
+import { modeFrom } from '../../image/memory-files.ts';
 import { splitCommand } from './command-words.ts';
 import { parseEnvFile } from './variables.ts';
 import { readText, shownPath, type YamlValue } from './yaml-value.ts';
@@ -12,7 +13,7 @@ export type ComposePort = { readonly target: number; readonly published: number 
 /** A path of the host, a text that the Compose file contains, or a volume, whose name is empty if it is anonymous. */
 export type ComposeMount =
   | { readonly path: string }
-  | { readonly content: string }
+  | { readonly content: string; readonly isExecutable?: true }
   | { readonly volume: string };
 
 export type ComposeService = {
@@ -261,5 +262,7 @@ function configOf(item: YamlValue, sections: Values, directory: string): [string
   if (file !== undefined) return [target, { path: file.path() }];
   const text = content?.text() ?? variable?.source.variables.get(variable.text());
   if (text === undefined) throw item.error(`names ${name}, which has no file, content or variable`);
-  return [target, { content: text }];
+  const mode = (item.isMapping && item.get('mode')?.text()) || '0444';
+  const isExecutable = modeFrom(Number(mode.replace(/^0(?=\d)/, '0o'))) === 'executable';
+  return [target, { content: text, ...(isExecutable && { isExecutable }) }];
 }

@@ -38,7 +38,10 @@ export function* sed(call: Call): Work<number> {
   if (suffix === undefined) call.stopReading(path, data, yield* editor.run(data, call), true);
   else {
     const target = resolve(directory, path);
-    if (suffix !== '') machine.files.write(target + suffix, data);
+    if (suffix !== '') {
+      machine.files.write(target + suffix, data);
+      machine.files.setMode(target + suffix, machine.files.modeOf(target));
+    }
     machine.files.write(target, Buffer.alloc(0));
     const output = call.writingTo((chunk) => machine.files.append(target, Buffer.from(chunk)));
     yield* editor.run(data, output);

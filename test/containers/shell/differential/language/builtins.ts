@@ -165,7 +165,8 @@ export const REDIRECTIONS: Generator = {
 };
 
 function fileCommand(random: Random): string {
-  const path = (): string => random.pick(['f', 'f', 'g', '"h i"', 'd', 'd/', 'd/f', 'd/g']);
+  const path = (): string =>
+    random.pick(['f', 'f', 'g', '"h i"', 'd', 'd/', 'd/f', 'd/g', 'e/f', 'e/k/f', 'f/g']);
   const file = (): string => random.pick(['f', 'g', '"h i"', 'd/f', 'd/g']);
   return random.oneOf(
     () => `echo ${random.below(99)} ${random.pick(['>', '>>'])}${path()}`,
@@ -173,7 +174,7 @@ function fileCommand(random: Random): string {
     () => `cat ${path()} ${random.pick(['', file(), '- <f'])}`,
     () => `echo "$(<${file()})"`,
     () => `rm ${random.pick(['-f', '-rf', '-f', ''])} ${random.pick([file(), 'e', 'e/k'])}`,
-    () => `mkdir ${random.pick(['e', '-p e/k', '-p d', 'd', 'f', '-m 700 e'])}`,
+    () => `mkdir ${random.pick(['e', 'e/k', '-p f/k', '-p e/k', '-p d', 'd', 'f', '-m 700 e'])}`,
     () => `touch ${path()}`,
     () => `echo t | tee ${random.pick(['', '-a '])}${file()} ${random.pick(['', 'k'])}`,
     () => `ls ${random.pick(['', '-1', 'd', 'f', '*'])}`,
@@ -188,6 +189,7 @@ export const FILES: Generator = {
     `mkdir d; echo a >f; : >run\n${withStatus(random, 6, () => fileCommand(random))}`,
   examples: [
     'mkdir -p a/b; mkdir a; echo $? *; cat no <(echo a)',
+    ': >f; echo a >no/f; echo $?; touch f/g; echo $?; cp f no/; echo $?; mkdir no/d; echo $?; mkdir -p f/d',
     'echo echo ran >s; ./s; echo $?; bash s; chmod u+x s; ./s',
   ],
 };
