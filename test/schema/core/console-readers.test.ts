@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { parseJson } from '../../../src/base/json/lossless-json.ts';
+import { newLineReader } from '../../../src/cli/kafka-tools/records/line-reader.ts';
 import { printAsJackson } from '../../../src/schema/core/console-readers.ts';
 
 // Jackson 2.21 printed these, with the settings of Confluent's `ObjectMapper`.
@@ -14,4 +15,11 @@ it.each([
   ],
 ])('the reader for JSON Schema rewrites %s as Jackson does', (given, printed) => {
   expect(printAsJackson(parseJson(given))).toBe(printed);
+});
+
+it("a line reader ignores separators after the last header, as Java's split does", () => {
+  const parse = newLineReader(new Map([['parse.headers', 'true']]));
+  expect(parse(Buffer.from('a:1,,\tv'), 1)?.headers).toEqual([
+    { key: 'a', value: Buffer.from('1') },
+  ]);
 });

@@ -148,7 +148,9 @@ export async function run(node: Node, context: Context, checks: boolean = true):
 
 /** Runs a job or a part of a pipeline. A simple command or a subshell is then the process itself, so it fires no trap. */
 function runForked(node: Node, context: Context): Promise<number> {
-  return run(node, context, node.type !== 'Command' && node.type !== 'Subshell');
+  if (node.type === 'Command') return run(node, context, false);
+  // `break` in a compound command does not see the loops around the pipeline.
+  return run(node, { ...context, loopCount: 0 }, node.type !== 'Subshell');
 }
 
 /** A subshell that is the only command of another one shares its process, so the outer one fires no trap for it. */

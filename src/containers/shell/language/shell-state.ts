@@ -69,7 +69,7 @@ export type ShellState = {
   readonly isSubshell: boolean;
   /** `bash -c` undoes its redirections before the `EXIT` trap, unless it exits in a function. Other shells do not. */
   unwindsAtExit: boolean;
-  /** Whether `set` has assigned the parameters since the last `source` began, or a function or a `source` with arguments ended. */
+  /** Whether `set` has assigned the parameters. `source` and the end of a function reset it. */
   hasSetArgs: boolean;
   /** Whether `set -e` has ended an `eval` or a `source`. Only then does the `EXIT` trap lose a function's parameters. */
   hasFailedInText: boolean;

@@ -100,6 +100,7 @@ export const CONTROL: Generator = {
       'echo end $? $v',
     ].join('\n'),
   examples: [
+    `for i in 1; do { break; echo a; } | cat; eval 'break; echo b' | cat; done`,
     `set -E; trap 'echo err' ERR; ( (exit 3) ); ( false )`,
     `f() { :; }; for s in 'set -- r' 'set -- r; f' shift; do echo "$s" >s; set -- a; . ./s b c; echo $*; done`,
     `set -e; f() { local v=l; false; }; t='echo $v $#'; trap "$t" EXIT; (trap "$t" EXIT; f a) | cat; f a b`,
