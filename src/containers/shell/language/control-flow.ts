@@ -148,7 +148,7 @@ export async function run(node: Node, context: Context, checks: boolean = true):
 
 /** Runs a job or a part of a pipeline. A simple command or a subshell is then the process itself, so it fires no trap. */
 function runForked(node: Node, context: Context): Promise<number> {
-  if (node.type === 'Command') return run(node, context, false);
+  if (node.type === 'Command') return run(node, { ...context, isForked: false }, false);
   // `break` in a compound command does not see the loops around the pipeline.
   return run(node, { ...context, loopCount: 0 }, node.type !== 'Subshell');
 }
@@ -173,7 +173,7 @@ async function checkStatus(context: Context, isTrapped: boolean): Promise<void> 
   const { shell, isTested } = context;
   if (shell.status === 0 || isTested) return;
   if (isTrapped) await runTrap('ERR', context);
-  // Only the code that runs a text removes the local variables before the `EXIT` trap.
+  // A forked compound command keeps the local variables for its `EXIT` trap.
   if (exitsOnError(context)) shell.jump ??= context.isForked ? 'exit' : 'errexit';
 }
 

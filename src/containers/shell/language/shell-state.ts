@@ -93,7 +93,7 @@ export type Context = Process & {
   readonly loopCount: number;
   /** True in a function, and in a script that `source` runs. */
   readonly canReturn: boolean;
-  /** True in a subshell, until it runs a text, as `eval` and `$(…)` do. */
+  /** True in a forked compound command, until it runs a text, as `eval` and `$(…)` do. */
   readonly isForked?: boolean;
   readonly isInExitTrap: boolean;
 };

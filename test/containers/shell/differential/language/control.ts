@@ -100,6 +100,7 @@ export const CONTROL: Generator = {
       'echo end $? $v',
     ].join('\n'),
   examples: [
+    `set -e; f() { trap 'echo $v' EXIT; local v=l; false; }; f | cat; { f; } | cat`,
     `for i in 1; do { break; echo a; } | cat; eval 'break; echo b' | cat; done`,
     `set -E; trap 'echo err' ERR; ( (exit 3) ); ( false )`,
     `f() { :; }; for s in 'set -- r' 'set -- r; f' shift; do echo "$s" >s; set -- a; . ./s b c; echo $*; done`,
