@@ -1,6 +1,10 @@
-/** Tests the configs that `--user` and `--tls` give to the nodes of a local cluster. */
+/** Tests the configs that `--user` and `--tls` give to the nodes of a local cluster, and the need for a JAAS file. */
+
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { expect, it } from 'vitest';
 import { parseJaasConfig } from '../../src/protocol/sasl/jaas.ts';
+import { jaasFileProperties } from '../../src/start/jaas-file.ts';
 import {
   clusterSecurity,
   NODE_USER,
@@ -58,4 +62,13 @@ it.each<[string, unknown]>([
 ])('the user %j with the password %j is rejected', (name, password) => {
   const users = new Map([['bob', 'b']]).set(name, password as string);
   expect(() => nodeSecurity(users, null)).toThrow('must be a non-empty string');
+});
+
+it.each([
+  ['listeners', 'PLAINTEXT://:9092,sasl_ssl://:9093'],
+  ['listener.security.protocol.map', 'OUT:SASL_PLAINTEXT'],
+])('with %s=%s, a missing JAAS file fails startup', (key, value) => {
+  const file = pathToFileURL(join(import.meta.dirname, 'absent.conf'));
+  const options = `-Djava.security.auth.login.config=${file}`;
+  expect(() => jaasFileProperties(new Map([[key, value]]), options)).toThrow('cannot read');
 });

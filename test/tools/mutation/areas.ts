@@ -104,7 +104,7 @@ export const AREAS: readonly Area[] = [
       /^client\/(copy\/|admin\/offset-resets)/,
     ),
     tests: oneOf(
-      /^test\/cli\/(admin-commands|commands|destructive-commands|kafka-tools|partitions|resend)/,
+      /^test\/cli\/(admin-commands|commands|destructive-|dry-runs|kafka-tools|partitions|resend)/,
       /^test\/cli\/((share-|streams-)?group|schemas\.|schema-deletion)/,
       /^test\/cli\/(consume|produce|record-|input-lines|share-consume|exact-exports)/,
     ),
