@@ -202,6 +202,12 @@ describe("the mounts with real Kafka's data", () => {
     expect(hiddenIn('helper', { ...STACK, helper }, FILES)).toEqual(expected);
   });
 
+  it('a helper keeps the project with its scripts, even if a broker has its data there', () => {
+    const kafka = { image: 'apache/kafka', volumes: ['.:/tmp/kafka-logs'] };
+    const helper = { image: 'busybox', command: 'ls /a', volumes: ['.:/a'] };
+    expect(hiddenIn('helper', { kafka, helper })).toEqual([]);
+  });
+
   it('a broker that keeps its image keeps its mounts, and so does its helper', () => {
     const services = { ...STACK, helper: { image: 'busybox', volumes: ['./kafka:/a'] } };
     for (const name of Object.keys(services))

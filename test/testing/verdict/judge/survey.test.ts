@@ -15,7 +15,10 @@ import {
   surveyRun,
 } from '../../../../src/testing/verdict/judge/survey.ts';
 import type { Scene } from '../../../../src/testing/verdict/model/traffic.ts';
-import { repeatedOutputs } from '../../../../src/testing/verdict/rules/comparison-rules.ts';
+import {
+  failedCommandFinding,
+  repeatedOutputs,
+} from '../../../../src/testing/verdict/rules/comparison-rules.ts';
 import {
   BILLING,
   FEEDER,
@@ -227,6 +230,30 @@ it.each<[string, Run, number[]]>([
 ])('the repeated output after %s', (_, run, counts) => {
   const { baseline } = knowledgeOf(withOutput({ repeatedKeyCount: 1 }));
   expect(repeatedOutputs(baseline, trialOf(run)).map((it) => it.recordCount)).toEqual(counts);
+});
+
+it("the finding for a stuck consumer names its own group's bad record", () => {
+  const faults = [
+    { reader: MAILER.name, inserted: { partition: 1, offset: 3 } },
+    { inserted: { partition: 2, offset: 7 } },
+  ];
+  expect(failedCommandFinding(trialOf({ ...BAD, faults }), BILLING, '')).toMatchObject({
+    kind: 'consumerStuck',
+    partition: 2,
+    offsets: [{ first: 7, last: 7 }],
+  });
+});
+
+it('only a repeat that makes an uncertain output certain teaches the check something', () => {
+  const lessons = [OUTPUT, { ...OUTPUT, hasBusyInput: false }].map((output) => {
+    const { baseline } = knowledgeOf({ writers: [FEEDER, output] });
+    baseline.learnFromRepeat(trialOf(COPIED).traffic);
+    return [baseline.hasLearned, baseline.roleOf(0, output).certainty];
+  });
+  expect(lessons).toEqual([
+    [false, 'certain'],
+    [true, 'certain'],
+  ]);
 });
 
 const NOT_RESENT = { kind: 'notResent', clientId: 'shop' } as const;

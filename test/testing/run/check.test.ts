@@ -1,6 +1,5 @@
 /** The planning and the verdict of `odradek run --check`, with runs whose results the tests supply. */
-import { expect, it, onTestFinished, vi } from 'vitest';
-import { nowMs } from '../../../src/platform/real-time.ts';
+import { expect, it } from 'vitest';
 import type { ChaosPlan as Plan } from '../../../src/testing/run/broker-watch.ts';
 import type { RunPlan } from '../../../src/testing/run/run-settings.ts';
 import { runCheck } from '../../../src/testing/run/search/point-plan.ts';
@@ -9,8 +8,6 @@ import { aimedFaultId } from '../../../src/testing/verdict/faults/aim.ts';
 import { CHAOS_KINDS } from '../../../src/testing/verdict/faults/chaos-kinds.ts';
 import { kindOf } from '../../../src/testing/verdict/faults/fault.ts';
 import { type FaultForm, formOf } from '../../../src/testing/verdict/faults/fault-form.ts';
-
-vi.mock('../../../src/platform/real-time.ts', { spy: true });
 
 const COUNTS = { batchCount: 10, recordCount: 10, copyCount: 0, repeatedKeyCount: 0 };
 const FEEDER = { ...COUNTS, name: 'orders test', library: null, hasAcks: true, inputs: [] };
@@ -35,6 +32,7 @@ const EMPTY_AUDIT = { losses: [], accepted: [], producedRecords: 1, fetchedRecor
 type Result = {
   fails?: boolean;
   hangs?: boolean;
+  spendsBudget?: boolean;
   durationMs?: number;
   risk?: string;
   unknownFates?: string[];
@@ -83,6 +81,7 @@ async function judge(script: Script, options: Result & Record<string, unknown> =
     const {
       fails,
       hangs,
+      spendsBudget,
       durationMs = 1,
       risk,
       unknownFates = [],
@@ -91,18 +90,16 @@ async function judge(script: Script, options: Result & Record<string, unknown> =
       writers = [FEEDER, OUTPUT],
       readers = [BILLING],
     }: Result = { ...options, ...(chaos && script(chaos)) };
+    if (spendsBudget) search.budgetMs = -1;
     const faults = faultsOf(chaos, fault, streamCount);
     const risks = risk
       ? [{ kind: risk, severity: 'risk', sentence: 'seen', group: 'billing' }]
       : [];
     const audit = { ...EMPTY_AUDIT, risks, gaps: [] };
-    const observed = {
+    return {
       faults,
       audit,
       traffic: [{ writers, readers, transactionalIds: [], unknownFates, gaps: [] }],
-    };
-    return {
-      ...observed,
       exitStatus: fails ? 3 : 0,
       durationMs: hangs ? plan.limitMs : durationMs,
       problem: null,
@@ -124,7 +121,7 @@ async function judge(script: Script, options: Result & Record<string, unknown> =
     commandOf: String,
     runOnce,
   };
-  const faults = {
+  const search = {
     kinds: CHAOS_KINDS,
     namedKinds: [],
     isExactlyOnce: false,
@@ -136,7 +133,7 @@ async function judge(script: Script, options: Result & Record<string, unknown> =
   };
   const status = await ('seed' in options ? runWithChaos : runCheck)(
     settings as never,
-    faults as never,
+    search as never,
   );
   return { status, text: lines.join('\n'), plans };
 }
@@ -386,6 +383,25 @@ it('goes straight to the group that a bad record has stopped', async () => {
   expect(plans.map(hitCount)).toEqual([16, 1, 1, 1]);
 });
 
+it("withholds only the supposed input and the blamed group's records to tell a test's input from an output", async () => {
+  const readers = [
+    readerOf('first', 'a'),
+    readerOf('other', 'billing'),
+    readerOf('mails', 'mailer'),
+  ];
+  const writers = [FEEDER, { ...FEEDER, name: 'mails test', inputs: ['first a'] }];
+  const { plans } = await judge(blamesMails({}), { ...NEXT_TEST, readers, writers });
+  const starving = plans.find(({ form }) => form?.stallMs !== undefined)!;
+  expect(starving.targets![0]!.map(({ position }) => position)).toEqual([1, 1, 0]);
+});
+
+it('a finding that fails the check needs no control run', async () => {
+  const { plans } = await judge(() => ({ ...fails, risk: 'commitSkipped' }), {
+    kinds: ['redeliver'],
+  });
+  expect(plans).toHaveLength(1);
+});
+
 it('a failure that does not happen again is no finding', async () => {
   let count = 0;
   expect(await judge(() => ++count === 1 && fails)).toMatchObject({
@@ -495,13 +511,13 @@ it('searches only one form while a command hangs at one of many points', async (
 });
 
 it('covers no point whose failed run the budget has left unexplained', async () => {
-  const budget = { readers: SIXTEEN, kinds: ['redeliver'], hasEnded: false };
-  vi.mocked(nowMs).mockImplementation(() => (budget.hasEnded ? Infinity : 0));
-  onTestFinished(() => void vi.mocked(nowMs).mockReset());
-  const { text } = await judge((it) => {
-    budget.hasEnded = it.form?.timing === 'heartbeat';
-    return it.form?.timing === 'heldAck' && fails;
-  }, budget);
+  const { text } = await judge(
+    ({ form }) => ({
+      fails: form?.timing === 'heldAck',
+      spendsBudget: form?.timing === 'heartbeat',
+    }),
+    { readers: SIXTEEN, kinds: ['redeliver'] },
+  );
   expect(text).toContain('covered 1 of 16 points');
   expect(text).toMatch(/incomplete: .* the command failed in a run with several points/);
 });
