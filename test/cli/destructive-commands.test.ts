@@ -10,8 +10,8 @@ import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
 import { fillTopic, withClient } from '../console/fill-topic.ts';
 import { POSTPONED_RETENTION } from '../support/retention.ts';
-import { temporaryDirectory } from '../support/temporary-directory.js';
 import { TcpClient } from '../support/tcp-client.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { runCommand } from './run-command.ts';
 
 /** A command line, the changes that it makes, and a part of its output or its error. */
@@ -36,6 +36,7 @@ const FILES: Record<string, string> = {
   'own.csv': 'orders,0,1\nidle,orders,1,0\nother,orders,0,0',
   'beyond.csv': 'orders,0,0\norders,2,0',
   'offsets.json': '{"partitions": [{"topic": "orders", "partition": 1, "offset": 2}]}',
+  'beyond.json': '{"partitions": [{"topic": "orders", "partition": 1, "offset": 4}]}',
   'fraction.json': '{"partitions": [{"topic": "orders", "partition": 1, "offset": 1.5}]}',
   'no-offset.json': '{"partitions": [{"topic": "orders", "partition": 1}]}',
   'version.json':
@@ -172,6 +173,7 @@ it.each<Row>([
   [`${RECORDS} orders --before-time yesterday`, NOTHING, 'invalid time'],
   [`${RECORDS} orders --before-time 1d --before-offset 1`, NOTHING, 'specify either'],
   [`${RECORDS_TOOL} offsets.json`, 'orders-1=2', 'low_watermark: 2'],
+  [`${RECORDS_TOOL} beyond.json`, NOTHING, 'error: OFFSET_OUT_OF_RANGE'],
   [`${RECORDS_TOOL} fraction.json`, NOTHING, 'requires a topic, a partition and an offset'],
   [`${RECORDS_TOOL} no-offset.json`, NOTHING, 'requires a topic, a partition and an offset'],
   [`${RECORDS_TOOL} version.json`, NOTHING, 'Not supported version'],
@@ -314,6 +316,11 @@ it.each<Row>([
     'not part of the group',
   ],
 ])('%s changes "%s"', check);
+
+it('an internal topic that cannot be deleted fails the reset', async () => {
+  kafka.faults.add({ api: 'DeleteTopics', error: 'TOPIC_DELETION_DISABLED', times: 1 });
+  await check(`${RESET} app ${REWIND} ${ONE_TOPIC} --execute`, 'app/lines-0=0', 'was not deleted');
+});
 
 const REMOVE = 'kafka-acls --remove --topic orders';
 const OF_ORDERS = '-orders/User:ann -orders/User:bob';

@@ -98,6 +98,10 @@ it.each([
     const logins = ['', 'nobody:a', 'root:a', ANN, ROOT];
     const responses = await Promise.all(logins.map((it) => send(port, line, it)));
     expect(responses.map(({ status }) => status)).toEqual(expected);
+    for (const { status, headers } of responses)
+      expect(headers['www-authenticate']).toBe(
+        status === 401 ? 'Basic realm="redpanda"' : undefined,
+      );
   },
 );
 
@@ -125,6 +129,7 @@ it("only a user's current password is valid, and a creation does not replace it"
   expect(await setUser('PUT', '/bob', 'bob', 'new')).toBe(400);
   expect(await setUser('POST', '', 'bob', '')).toBe(400);
   expect(await setUser('POST', '', '', 'old')).toBe(400);
+  expect(await setUser('POST', '', 'bob', ['old'] as never)).toBe(400);
   expect(await setUser('POST', '', 'bob', 'old', 'PLAIN')).toBe(400);
   expect(await validLogins()).toEqual([]);
   expect(await setUser('POST', '', 'bob', 'old')).toBe(200);

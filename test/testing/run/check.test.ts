@@ -402,6 +402,12 @@ it('a finding that fails the check needs no control run', async () => {
   expect(plans).toHaveLength(1);
 });
 
+it('a finding in a failed control run fails the check', async () => {
+  const script: Script = (it) => (isRepeat(it) ? fails : { ...fails, risk: 'commitSkipped' });
+  const { status, text } = await judge(script, { kinds: ['redeliver'] });
+  expect([status, text]).toEqual([1, expect.stringContaining('RISK commitSkipped')]);
+});
+
 it('a failure that does not happen again is no finding', async () => {
   let count = 0;
   expect(await judge(() => ++count === 1 && fails)).toMatchObject({
