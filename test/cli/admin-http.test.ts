@@ -1,15 +1,13 @@
 /** The commands that call an admin server, when that server fails or is another kind of server. */
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer, type RequestListener, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { runCommandLine } from '../../src/cli/command-line.ts';
 import { describeFetchError } from '../../src/http/real-fetch.ts';
 import { startBroker } from '../../src/index.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { buildProgram, killAll, Program } from './program-process.ts';
 import { runCommand } from './run-command.ts';
 
@@ -76,8 +74,7 @@ it('snapshot reports a truncated file, although it cannot delete the snapshot ei
     else if (request.url!.includes('/files')) cut(response);
     else response.end(JSON.stringify(snapshot));
   });
-  const directory = mkdtempSync(join(tmpdir(), 'odradek-admin-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryDirectory();
   await expect(runCommand(['snapshot', directory, '--admin', url])).rejects.toThrow(
     `cannot reach the admin server at ${url}: other side closed`,
   );

@@ -1,10 +1,10 @@
 /** Tests commands that authenticate to brokers started with `startBroker({ users, tls })`. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runCommandLine } from '../../src/cli/command-line.ts';
 import { type Broker, startBroker } from '../../src/index.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { runCommand } from './run-command.ts';
 
 const users = { alice: 'alice-secret', 'böb "b"': 'p=a,s\\s:"ö' };
@@ -13,14 +13,11 @@ let encrypted: Broker;
 let plain: Broker;
 
 beforeAll(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'odradek-secured-'));
+  directory = temporaryDirectory();
   encrypted = await startBroker({ port: 0, users, tls: true });
   plain = await startBroker({ port: 0, users });
 });
-afterAll(async () => {
-  await Promise.all([encrypted.stop(), plain.stop()]);
-  rmSync(directory, { recursive: true, force: true });
-});
+afterAll(() => Promise.all([encrypted.stop(), plain.stop()]));
 
 async function run(broker: Broker, words: readonly string[]): Promise<string> {
   const all = [...words, '--bootstrap-server', broker.bootstrapServers];

@@ -1,18 +1,18 @@
 // The build steps that rewrite code must fail when their input has a form that they do not know (docs/internals/design.md).
 // Each case bundles a small program twice: as it is, and with a change that a new version of a tool could bring.
 import { spawnSync } from 'node:child_process';
-import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { build } from 'rolldown';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { deferBuiltins, takeBuiltins } from '../../config/build/builtins.js';
 import { root } from '../../config/build/bundle-parts.js';
 import { cacheChunks } from '../../config/build/cached-chunks.js';
 import { constantExports } from '../../config/build/constant-exports.js';
 import { findLazyPackages } from '../../config/build/lazy-packages.js';
 import { redirectLoads } from '../../config/release/launcher/chunks.js';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const SOURCES = {
   main: `import { digest } from 'shared';
@@ -137,8 +137,7 @@ it.each([
 it.each(['export declare const a: import("./a.ts").A;', 'export default function a(): void;'])(
   'the build of the declarations fails on %s',
   (declaration) => {
-    const clone = mkdtempSync(join(tmpdir(), 'odradek-declarations-'));
-    onTestFinished(() => rmSync(clone, { recursive: true }));
+    const clone = temporaryDirectory();
     const script = join(clone, 'config/build/declarations.mjs');
     mkdirSync(dirname(script), { recursive: true });
     copyFileSync(join(root, 'config/build/declarations.js'), script);

@@ -1,18 +1,10 @@
 // Tests config/build/build.js, which runs after an install in a clone.
 import { execFileSync, spawnSync } from 'node:child_process';
-import {
-  copyFileSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { copyFileSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const FILES = [
@@ -26,7 +18,7 @@ const FILES = [
 
 let clone: string;
 beforeEach(() => {
-  clone = mkdtempSync(join(tmpdir(), 'odradek-clone-'));
+  clone = temporaryDirectory();
   for (const name of ['config/build', 'src', 'dist'])
     mkdirSync(join(clone, name), { recursive: true });
   for (const name of FILES) copyFileSync(join(root, name), join(clone, name));
@@ -36,7 +28,6 @@ beforeEach(() => {
   );
   writeFileSync(join(clone, 'dist', '.built'), '');
 });
-afterEach(() => rmSync(clone, { recursive: true, force: true }));
 
 const run = (script: string): void => {
   execFileSync(process.execPath, [script], { cwd: clone, stdio: 'pipe' });

@@ -1,13 +1,13 @@
 /** The commands that take a data directory, on the directory of a local cluster. */
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { beforeAll, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { loadSnapshot } from '../../src/cli/start/from-snapshot.ts';
 import { startCluster } from '../../src/index.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { runCommand } from './run-command.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'odradek-nodes-'));
+const root = temporaryDirectory();
 const original = join(root, 'original');
 const data = join(root, 'data');
 const node = (id: number): string => join(data, `broker-${id}`);
@@ -23,7 +23,6 @@ beforeEach(() => {
   rmSync(data, { recursive: true, force: true });
   cpSync(original, data, { recursive: true });
 });
-afterAll(() => rmSync(root, { recursive: true }));
 
 async function verify(...options: string[]) {
   const text = String((await runCommand(['verify', ...options, data])).stdout);

@@ -2,7 +2,6 @@
 import { execFile, execFileSync } from 'node:child_process';
 import {
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
   rmSync,
@@ -10,11 +9,11 @@ import {
   utimesSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { buildProgram, Program } from './program-process.ts';
 
 const runner = fileURLToPath(new URL('../../bin/compiled.cjs', import.meta.url));
@@ -55,12 +54,11 @@ function writeScript(name: string, text: string, time = LONG_AGO): void {
 }
 
 beforeEach(() => {
-  dist = mkdtempSync(join(tmpdir(), 'odradek-compiled-'));
+  dist = temporaryDirectory();
   mkdirSync(join(dist, 'bundle'));
   writeScript('main.cjs', textOf('first'));
   writeScript(OTHER, "exports.name = 'other';");
 });
-afterEach(() => rmSync(dist, { recursive: true, force: true }));
 
 const run = (program = RUN, ...flags: readonly string[]): string => {
   const args = [...flags, '-e', program, runner, dist, OTHER];

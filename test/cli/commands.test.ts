@@ -1,17 +1,15 @@
-// Runs the CLI commands against an in-process broker and checks their output.
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type Broker, startBroker } from '../../src/index.ts';
 import { POSTPONED_RETENTION } from '../support/retention.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { runCommand } from './run-command.ts';
 
 let dataDir: string;
 let broker: Broker;
 
 beforeEach(async () => {
-  dataDir = mkdtempSync(join(tmpdir(), 'odradek-commands-'));
+  dataDir = temporaryDirectory();
   broker = await startBroker({
     port: 0,
     dataDir,
@@ -19,10 +17,7 @@ beforeEach(async () => {
   });
 });
 
-afterEach(async () => {
-  await broker.stop();
-  rmSync(dataDir, { recursive: true });
-});
+afterEach(() => broker.stop());
 
 async function outputOf(words: readonly string[]): Promise<string> {
   const { stdout, stderr } = await runCommand(words);

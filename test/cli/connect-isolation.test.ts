@@ -1,10 +1,11 @@
 /** Connect's child process: what a connector does to it does not reach the broker or the other connectors. */
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { POLL_OPTIONS, restClient } from '../connect/worker/herder/test-worker.ts';
 import { accepts } from '../support/accepts.js';
+import { waitUntil } from '../support/progress.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { buildProgram, IN_512_MEGABYTES, killAll, Program } from './program-process.ts';
 
 /** A source that misbehaves while the file `armed` exists. Its task listens on a port, which shows that it is alive. */
@@ -35,12 +36,9 @@ const SINK = { 'connector.class': 'FileStreamSink', file: 'out.txt', topics: 'li
 let cwd: string;
 beforeAll(buildProgram);
 beforeEach(() => {
-  cwd = mkdtempSync(join(tmpdir(), 'odradek-isolation-'));
+  cwd = temporaryDirectory();
 });
-afterEach(async () => {
-  await killAll();
-  rmSync(cwd, { recursive: true });
-});
+afterEach(killAll);
 
 const write = (name: string, text: string = '') => writeFileSync(join(cwd, name), text);
 const read = (name: string) =>
@@ -100,7 +98,7 @@ it('ends when the broker is killed, even while a plug-in blocks its event loop',
   await put('faulty', { 'connector.class': 'Faulty', fault: 'spin' });
   await expect.poll(() => read('port'), POLL_OPTIONS).not.toBe('');
   write('armed');
-  await expect.poll(() => existsSync(join(cwd, 'spinning')), POLL_OPTIONS).toBe(true);
+  await waitUntil(() => existsSync(join(cwd, 'spinning')));
   const isAlive = () => accepts(`127.0.0.1:${read('port')}`);
   expect(await isAlive()).toBe(true);
   await program.stop('SIGKILL');
@@ -111,7 +109,7 @@ it('is restarted after a plug-in has blocked its event loop for a minute', async
   const { program, api, put } = await start();
   await put('faulty', { 'connector.class': 'Faulty', fault: 'spin' });
   write('armed');
-  await expect.poll(() => existsSync(join(cwd, 'spinning')), POLL_OPTIONS).toBe(true);
+  await waitUntil(() => existsSync(join(cwd, 'spinning')));
   rmSync(join(cwd, 'armed'));
   await expect
     .poll(() => program.output, { timeout: 180_000 })

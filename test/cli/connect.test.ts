@@ -1,17 +1,9 @@
 /** Runs `odradek connect` and `odradek start --connect` as child processes. */
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { startTestBroker } from '../../src/testing/index.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { buildProgram, killAll, Program } from './program-process.ts';
 
 const POLL = { timeout: Number(process.env['POLL_TIMEOUT_MS'] ?? 120_000), interval: 20 };
@@ -23,12 +15,9 @@ const SINK =
 let cwd: string;
 beforeAll(buildProgram);
 beforeEach(() => {
-  cwd = mkdtempSync(join(tmpdir(), 'odradek-connect-'));
+  cwd = temporaryDirectory();
 });
-afterEach(async () => {
-  await killAll();
-  rmSync(cwd, { recursive: true });
-});
+afterEach(killAll);
 
 function write(files: Record<string, string>): void {
   for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, name), text);

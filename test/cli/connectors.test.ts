@@ -1,6 +1,5 @@
 /** `odradek connectors` against a worker. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { startTestBroker, type TestBroker } from '../../src/testing/index.ts';
@@ -9,9 +8,10 @@ import {
   startWorker,
   type TestWorker,
 } from '../connect/worker/herder/test-worker.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { runCommand } from './run-command.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'odradek-'));
+const directory = temporaryDirectory();
 let kafka: TestBroker;
 let worker: TestWorker;
 
@@ -23,7 +23,6 @@ beforeAll(async () => {
 afterAll(async () => {
   await worker.close();
   await kafka.stop();
-  rmSync(directory, { recursive: true });
 });
 
 async function run(...words: readonly string[]): Promise<string> {

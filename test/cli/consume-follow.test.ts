@@ -1,8 +1,5 @@
 // Tests consumers that keep running while topics and partitions are added and brokers restart.
 
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { ZERO_UUID } from '../../src/base/uuid.ts';
 import { newProgram } from '../../src/cli/program.ts';
@@ -14,6 +11,7 @@ import { endTxn } from '../../src/protocol/generated/end-txn.ts';
 import { txnOffsetCommit } from '../../src/protocol/generated/txn-offset-commit.ts';
 import { startTestBroker, type TestBroker } from '../../src/testing/index.ts';
 import { waitUntil } from '../support/progress.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { runCommand } from './run-command.ts';
 
 let broker: TestBroker;
@@ -67,7 +65,7 @@ for (const group of [[], ['-g', 'followers']]) {
 for (const isKept of [true, false]) {
   for (const group of [[], ['-g', 'followers']]) {
     it(`resumes after its broker restarts, ${isKept ? 'with' : 'without'} its data ${group}`, async () => {
-      const directory = mkdtempSync(join(tmpdir(), 'odradek-follow-'));
+      const directory = temporaryDirectory();
       const options = isKept ? { dataDir: directory } : {};
       let own = await startBroker({ port: 0, ...options });
       const { port } = own.listeners[0]!;
@@ -85,7 +83,6 @@ for (const isKept of [true, false]) {
         await consuming;
       });
       await own.stop();
-      rmSync(directory, { recursive: true });
       expect(stdout.toString()).toBe(`<0=first><${isKept ? 1 : 0}=second>`);
       expect(stderr).toContain(': waiting');
     });

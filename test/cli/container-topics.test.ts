@@ -1,9 +1,9 @@
 /** The topics that a container creates at startup, in a cluster whose nodes start one after the other. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { freePort } from '../support/free-port.js';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { buildProgram, killAll, Program } from './program-process.ts';
 import { runCommand } from './run-command.ts';
 
@@ -13,13 +13,10 @@ let controllerPort: number;
 
 beforeAll(buildProgram);
 beforeEach(async () => {
-  cwd = mkdtempSync(join(tmpdir(), 'odradek-container-topics-'));
+  cwd = temporaryDirectory();
   controllerPort = await freePort();
 });
-afterEach(async () => {
-  await killAll();
-  rmSync(cwd, { recursive: true });
-});
+afterEach(killAll);
 
 /** Starts a broker. Node 1 is also the only controller. */
 async function startNode(id: number, variables: Record<string, string>): Promise<Program> {

@@ -1,6 +1,5 @@
 /** Tests `odradek mirror TOPIC --from`. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Progress } from '../../src/cli/progress.ts';
@@ -13,6 +12,7 @@ import { readTopicConfig } from '../../src/client/topic-setup.ts';
 import { SchemaCopier } from '../../src/mirror/schema-copier.ts';
 import { withSchemaId } from '../../src/schema/core/schema-id.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { runCommand } from './run-command.ts';
 
 async function startCluster(schemaRegistry = false) {
@@ -179,7 +179,7 @@ it("leaves an int64 value that begins like the id of a record type's schema", as
 
 it('does not give the source the credentials of the JAAS file', async () => {
   const [source, target] = [await startCluster(), await startCluster()];
-  const directory = mkdtempSync(join(tmpdir(), 'odradek-mirror-'));
+  const directory = temporaryDirectory();
   const [jaas, config] = [join(directory, 'jaas.conf'), join(directory, 'source.properties')];
   const module = 'org.apache.kafka.common.security.plain.PlainLoginModule';
   writeFileSync(jaas, `KafkaClient { ${module} required username="a" password="b"; };`);
@@ -187,7 +187,6 @@ it('does not give the source the credentials of the JAAS file', async () => {
   vi.stubEnv('KAFKA_OPTS', `-Djava.security.auth.login.config=${jaas}`);
   onTestFinished(() => {
     vi.unstubAllEnvs();
-    rmSync(directory, { recursive: true });
   });
   await expect(copy(source, target, 'orders', '--from-config', config)).rejects.toThrow(
     'sasl.jaas.config is not set',

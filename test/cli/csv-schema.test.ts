@@ -1,19 +1,16 @@
 /** `produce --csv --schema`: the schema decides the type of each column. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { startTestBroker, type TestSchema } from '../../src/testing/index.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { runCommand } from './run-command.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'odradek-'));
+const directory = temporaryDirectory();
 const kafka = await startTestBroker({ schemaRegistry: true, timeoutMs: 120_000 });
 let topicCount = 0;
 
-afterAll(async () => {
-  await kafka.stop();
-  rmSync(directory, { recursive: true });
-});
+afterAll(() => kafka.stop());
 
 const PRICE = { type: 'bytes', logicalType: 'decimal', precision: 12, scale: 2 };
 const logical = (type: string, logicalType: string) => ({ type, logicalType });

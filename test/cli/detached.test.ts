@@ -1,20 +1,12 @@
 /** `odradek start --detach`, `status` and `stop`. Each test has its own temporary directory, and so its own brokers. */
 import { execFile } from 'node:child_process';
-import {
-  chmodSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { findFreePorts } from '../../src/platform/net/free-ports.ts';
 import { accepts } from '../support/accepts.js';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { buildProgram, Program } from './program-process.ts';
 
 const ODRADEK = fileURLToPath(new URL('../../bin/odradek.js', import.meta.url));
@@ -34,11 +26,10 @@ const environment = () => {
 
 beforeAll(buildProgram);
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'o-'));
+  directory = temporaryDirectory();
 });
 afterEach(async ({ task }) => {
   if (task.result?.state === 'fail') await odradek(['stop', '--all']);
-  rmSync(directory, { recursive: true });
 });
 
 /** Resolves when the command has exited and closed its output, which a detached broker must not hold open. */

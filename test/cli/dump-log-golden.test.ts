@@ -1,19 +1,13 @@
-/**
- * Runs `dump-log` on a directory that Apache Kafka 4.3.1 wrote, and compares every batch, record, index entry and
- * producer with the output of Kafka's own tool (test/fixtures/golden/dump-log.tar.gz).
- */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { afterAll, describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { FileDisk } from '../../src/broker/runtime/disk/file-disk.ts';
 import { newProgram } from '../../src/cli/program.ts';
 import { goldenDumps, unpackGolden } from '../broker/log/golden.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const dumps = goldenDumps();
-const scratch = mkdtempSync(join(tmpdir(), 'odradek-dump-'));
+const scratch = temporaryDirectory();
 unpackGolden(new FileDisk(() => {}), 'clean-stop', scratch);
-afterAll(() => rmSync(scratch, { recursive: true }));
 
 type Line = Record<string, unknown>;
 

@@ -1,6 +1,3 @@
-/** Any record survives each exact export and its import. The clients suite does the same with the real kcat. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { Prng } from '../../src/base/prng.ts';
@@ -11,9 +8,10 @@ import { exportOf } from '../console/api-client.ts';
 import { fillTopic, withClient } from '../console/fill-topic.ts';
 import { POSTPONED_RETENTION } from '../support/retention.ts';
 import { seedsOf } from '../support/seeds.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { runCommand } from './run-command.ts';
 
-const dataDir = mkdtempSync(join(tmpdir(), 'odradek-'));
+const dataDir = temporaryDirectory();
 let broker: Broker;
 
 beforeAll(async () => {
@@ -25,10 +23,7 @@ beforeAll(async () => {
     config: POSTPONED_RETENTION,
   });
 });
-afterAll(async () => {
-  await broker.stop();
-  rmSync(dataDir, { recursive: true });
-});
+afterAll(() => broker.stop());
 
 async function run(
   line: string,

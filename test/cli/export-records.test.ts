@@ -1,18 +1,17 @@
 /** The manual's commands produce the records of a truncation again. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { buildEndTxnMarkerBatch } from '../../src/protocol/records/control-record.ts';
 import { setBaseOffset } from '../../src/protocol/records/record-batch.ts';
 import { RecordBatchBuilder } from '../../src/protocol/records/record-batch-builder.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
 import { codeBlocksOf, wordsOf } from '../manual/pages.ts';
 import { batchOf } from '../simulator/topics.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { runCommand } from './run-command.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'odradek-export-'));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = temporaryDirectory();
 
 /** Writes each batch, which has one record, to a file of its own. */
 function filesOf(batches: readonly Buffer[]): string[] {

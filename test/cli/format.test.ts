@@ -1,5 +1,4 @@
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { parseMetaProperties } from '../../src/broker/storage/meta-properties.ts';
@@ -7,6 +6,7 @@ import { decodeSnapshot } from '../../src/broker/storage/snapshot-file.ts';
 import { newProgram } from '../../src/cli/program.ts';
 import { Client } from '../../src/client/client.ts';
 import { startBroker } from '../../src/index.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const CLUSTER_ID = 'I8CNKE4CTCKkDKb5s4OkAQ';
 const OWN_DIRECTORY = 'JEXY6aqzQY-32P5TStzaFg';
@@ -17,14 +17,13 @@ let root = '';
 let lines: string[] = [];
 
 beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'odradek-format-'));
+  root = temporaryDirectory();
   lines = [];
   vi.spyOn(console, 'log').mockImplementation((line: string) => lines.push(line));
 });
 
 afterEach(() => {
   vi.restoreAllMocks();
-  rmSync(root, { recursive: true });
 });
 
 /** Writes a server.properties file. `more` replaces the line that configures the dynamic quorum. */

@@ -1,6 +1,5 @@
 // Tests `odradek groups` against an in-process broker, with classic and consumer protocol groups.
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { parseOffsetsFile } from '../../src/cli/groups/group-reset.ts';
@@ -15,13 +14,14 @@ import {
   consumerGroupHeartbeat,
 } from '../../src/protocol/generated/consumer-group-heartbeat.ts';
 import { POSTPONED_RETENTION } from '../support/retention.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 let directory: string;
 let broker: Broker;
 let client: Client;
 
 beforeEach(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'odradek-groups-'));
+  directory = temporaryDirectory();
   const config = {
     'offsets.topic.num.partitions': '3',
     'group.min.session.timeout.ms': '1',
@@ -51,7 +51,6 @@ beforeEach(async () => {
 afterEach(async () => {
   await client.close();
   await broker.stop();
-  rmSync(directory, { recursive: true });
 });
 
 async function run(...words: string[]): Promise<string> {

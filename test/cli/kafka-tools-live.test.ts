@@ -1,6 +1,5 @@
 // Tests the output that transcripts cannot capture, because member ids, directories and ports differ in each run.
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runCommandLine } from '../../src/cli/command-line.ts';
@@ -9,6 +8,7 @@ import { GroupMember } from '../../src/client/group/group-member.ts';
 import { ShareMember } from '../../src/client/share/share-member.ts';
 import { type Broker, startBroker } from '../../src/index.ts';
 import { findFreePorts } from '../../src/platform/net/free-ports.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { runCommand } from './run-command.ts';
 
 let broker: Broker;
@@ -175,7 +175,7 @@ describe('the smaller tools', () => {
   });
 
   it('kafka-storage info describes the log directories', async () => {
-    const directory = mkdtempSync(join(tmpdir(), 'odradek-storage-'));
+    const directory = temporaryDirectory();
     const config = join(directory, 'server.properties');
     const [first, second] = [join(directory, 'a'), join(directory, 'b')];
     const listeners =
@@ -188,7 +188,6 @@ describe('the smaller tools', () => {
     expect(await run(`kafka-storage info --config ${config}`)).toMatch(
       /^Found log directories:\n.*\n.*\n\nFound metadata: \{cluster.id=4L6g3nShT-eMCtK--X86sw, directory.id=\S{22}, node.id=7, version=1\}\n\n$/,
     );
-    rmSync(directory, { recursive: true });
   });
 
   it('accepts the script names of the tools, and rejects unsupported tools', async () => {

@@ -1,9 +1,6 @@
 /** What a mirrored topic needs in its target: enough replicas, and room for records that were compressed. */
 
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { Admin } from '../../src/client/admin/admin.ts';
 import { Client } from '../../src/client/client.ts';
@@ -16,6 +13,7 @@ import { ClientSettings } from '../../src/connect/worker/settings/client-setting
 import type { WorkerSettings } from '../../src/connect/worker/settings/worker-settings.ts';
 import { startCluster } from '../../src/index.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { runCommand } from './run-command.ts';
 
 type Kafka = { readonly bootstrapServers: string };
@@ -103,8 +101,7 @@ it("MirrorSourceConnector's producer compresses the records that are too large o
 });
 
 it('topic configs are replicated into a cluster that tiers every new topic', async () => {
-  const tier = mkdtempSync(join(tmpdir(), 'odradek-tier-'));
-  onTestFinished(() => rmSync(tier, { recursive: true }));
+  const tier = temporaryDirectory();
   await using source = await startTestBroker({
     topics: { orders: { config: { 'retention.ms': -1 } } },
   });

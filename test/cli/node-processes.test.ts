@@ -1,14 +1,12 @@
-/** Tests a cluster with one process per node. The nodes join one by one and then go through a rolling restart. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { findFreePorts } from '../../src/platform/net/free-ports.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import type { ResponseOf } from '../simulator/messages.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from '../simulator/topics.ts';
+import { waitUntil } from '../support/progress.ts';
 import { TcpClient } from '../support/tcp-client.ts';
-import { until } from '../support/until.js';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { buildProgram, killAll, Program } from './program-process.ts';
 
 const INTERNAL = ['__consumer_offsets', '__transaction_state'];
@@ -21,17 +19,14 @@ type Node = { readonly program: Program; readonly port: number };
 const nodes: Map<number, Node> = new Map();
 beforeAll(async () => {
   buildProgram();
-  directory = mkdtempSync(join(tmpdir(), 'odradek-nodes-'));
+  directory = temporaryDirectory();
   [controllerPort] = (await findFreePorts('127.0.0.1', 1)) as [number];
   await start(1);
   await askForCoordinators();
   await start(2);
   await start(3);
 });
-afterAll(async () => {
-  await killAll();
-  rmSync(directory, { recursive: true, force: true });
-});
+afterAll(killAll);
 
 /** Starts a node. Node 1 is also the controller. */
 async function start(nodeId: number): Promise<void> {
@@ -85,7 +80,7 @@ async function untilReplicated(names: readonly string[], replicaCount: number): 
 /** Produces a batch and returns its base offset, which for a duplicate is the offset of the original. */
 async function produce(index: number, baseSequence: number): Promise<number> {
   const producer = { producerId: 77, producerEpoch: 0, baseSequence };
-  const { baseOffset } = await until(`a leader of partition ${index}`, TIMEOUT_MS, async () => {
+  const { baseOffset } = await waitUntil(async () => {
     const leader = (await partitionsOf(['t'])).find((it) => it.partitionIndex === index)!.leaderId;
     const request = produceRequest('t', index, batchOf([`${baseSequence}`], producer, Date.now()));
     const { responses } = await withClient(leader, (client) =>
@@ -95,7 +90,7 @@ async function produce(index: number, baseSequence: number): Promise<number> {
     if (produced.errorCode === ErrorCode.NONE) return produced;
     expect(produced.errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     return null;
-  });
+  }, `a leader of partition ${index}`);
   return baseOffset;
 }
 

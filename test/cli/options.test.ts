@@ -1,12 +1,12 @@
 // Tests the options that are resolved before any broker is contacted.
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { type ConnectionOptions, clientOptions } from '../../src/cli/client-options.ts';
 import { parseStart } from '../../src/cli/records/consume-start.ts';
 import { parseTopics } from '../../src/cli/topic-selection.ts';
 import { useClient } from '../../src/cli/use-client.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 describe('the bootstrap servers', () => {
   const cases: readonly (readonly [string | undefined, NodeJS.ProcessEnv, string])[] = [
@@ -26,9 +26,8 @@ describe('the bootstrap servers', () => {
 });
 
 describe('the --command-config file', () => {
-  const directory = mkdtempSync(join(tmpdir(), 'odradek-client-'));
+  const directory = temporaryDirectory();
   const commandConfig = join(directory, 'client.properties');
-  afterAll(() => rmSync(directory, { recursive: true }));
 
   it('--command-config supplies the bootstrap servers if no option or variable does', () => {
     writeFileSync(commandConfig, '\ufeffbootstrap.servers=e:5\r\n');
@@ -66,12 +65,11 @@ describe('the --command-config file', () => {
 });
 
 it('reports an invalid property with its file and line', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'odradek-client-'));
+  const directory = temporaryDirectory();
   const commandConfig = join(directory, 'client.properties');
   writeFileSync(commandConfig, '# of the shop\nsecurity.protocol=SLL\n');
   const listed = useClient({ commandConfig }, (client) => client.fetchMetadata(null));
   await expect(listed).rejects.toThrow(`${commandConfig}:2: security.protocol: SLL is not one of `);
-  rmSync(directory, { recursive: true });
 });
 
 describe('the start position of consume', () => {

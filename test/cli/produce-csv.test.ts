@@ -1,14 +1,13 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { type CsvOptions, openCsvTable } from '../../src/csv/csv-table.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { runCommand } from './run-command.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'odradek-'));
+const directory = temporaryDirectory();
 const path = join(directory, 'orders.csv');
-afterAll(() => rmSync(directory, { recursive: true }));
 
 async function read(content: string | Buffer, options: CsvOptions = {}): Promise<string[]> {
   writeFileSync(path, content);

@@ -1,12 +1,12 @@
 /** Tests `odradek format` and `odradek quorum` with a quorum that starts with one controller and adds a second. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { parseProperties } from '../../src/base/text/properties.ts';
 import { newProgram } from '../../src/cli/program.ts';
 import { type Broker, startBroker } from '../../src/index.ts';
 import { findFreePorts } from '../../src/platform/net/free-ports.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const CLUSTER_ID = 'MkU3OEVBNTcwNTJENDM2Qg';
 let directory: string;
@@ -15,15 +15,12 @@ let ports: number[];
 
 beforeEach(async () => {
   ports = await findFreePorts('127.0.0.1', 4);
-  directory = mkdtempSync(join(tmpdir(), 'odradek-quorum-'));
+  directory = temporaryDirectory();
   writeConfig(1);
   writeConfig(2);
 });
 
-afterEach(async () => {
-  await Promise.all(brokers.splice(0).map((broker) => broker.stop()));
-  rmSync(directory, { recursive: true });
-});
+afterEach(() => Promise.all(brokers.splice(0).map((broker) => broker.stop())));
 
 const configFileOf = (nodeId: number): string => join(directory, `${nodeId}.properties`);
 const brokerOf = (nodeId: number): string => `127.0.0.1:${ports[2 * nodeId - 2]}`;

@@ -1,13 +1,13 @@
 /** `odradek run --chaos` as a process. test/suites/clients/chaos.js runs it with programs that have classic bugs. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterEach, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { afterEach, beforeAll, expect, it } from 'vitest';
 import { runInForeground } from '../../src/testing/run/foreground-command.ts';
 import { accepts } from '../support/accepts.js';
-import { until } from '../support/until.js';
+import { waitUntil } from '../support/progress.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { buildProgram, killAll, Program } from './program-process.ts';
 
 const PROGRAMS = fileURLToPath(
@@ -69,7 +69,7 @@ it('tries no seed if the command fails without faults, and exits as the command 
 it('starts no further run after a signal that the command has handled', async () => {
   const waits = `process.on('SIGTERM', () => process.exit(0)); console.log('waiting'); setInterval(() => {}, 1000)`;
   const program = new Program(['run', '--chaos', '--runs', '5', '--', ...node(waits)]);
-  await until('the command to start', 60_000, () => program.output.includes('waiting'));
+  await waitUntil(() => program.output.includes('waiting'), 'the command to start');
   expect(await program.stop()).toBe('SIGTERM');
   expect(program.output).toBe('waiting\nodradek chaos: interrupted in the run without faults\n');
 });
@@ -77,8 +77,7 @@ it('starts no further run after a signal that the command has handled', async ()
 it.runIf(process.platform !== 'win32')(
   'a time limit also ends a descendant that ignores SIGTERM',
   async () => {
-    const directory = mkdtempSync(join(tmpdir(), 'odradek-limit-'));
-    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const directory = temporaryDirectory();
     const file = join(directory, 'port');
     const listens = `process.on('SIGTERM', () => {});
     const server = net.createServer().listen(0, '127.0.0.1', () => fs.writeFileSync(process.argv[1], String(server.address().port)))`;
@@ -87,7 +86,7 @@ it.runIf(process.platform !== 'win32')(
       'SIGTERM',
     );
     const address = `127.0.0.1:${readFileSync(file, 'utf8')}`;
-    await until('the descendant to exit', 10_000, async () => !(await accepts(address)));
+    await waitUntil(async () => !(await accepts(address)), 'the descendant to exit');
   },
 );
 
@@ -121,7 +120,7 @@ it('ends the worker after a signal that arrives before the command has started',
     '--',
     ...node(''),
   ]);
-  await until('the worker to start', 60_000, () => /port .*\n/.test(program.output));
+  await waitUntil(() => /port .*\n/.test(program.output), 'the worker to start');
   expect(await program.stop()).toBe('SIGTERM');
   expect(await accepts(`127.0.0.1:${/port (\d+)/.exec(program.output)![1]}`)).toBe(false);
 });

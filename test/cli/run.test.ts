@@ -1,11 +1,11 @@
 /** `odradek run`, with Node scripts and a shell as its command. */
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { accepts } from '../support/accepts.js';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { buildProgram, killAll, Program } from './program-process.ts';
 
 const KAFKAJS = JSON.stringify(
@@ -16,11 +16,10 @@ const PATIENT = { timeout: 60_000 };
 const WAITS = 'console.log(process.env.KAFKA_BROKERS); process.stdin.resume()';
 /** Newer versions of Node warn about a negative timeout in KafkaJS. */
 const QUIET = ['--disable-warning=TimeoutNegativeWarning'];
-const cwd = mkdtempSync(join(tmpdir(), 'odradek-run-'));
+const cwd = temporaryDirectory();
 
 beforeAll(buildProgram);
 afterEach(killAll);
-afterAll(() => rmSync(cwd, { recursive: true }));
 
 class Run extends Program {
   /** Resolves to the exit status when the output is complete. */

@@ -1,16 +1,16 @@
 /** `odradek schemas` against a registry. */
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { afterAll, afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it } from 'vitest';
 import { type Broker, startBroker } from '../../src/index.ts';
 import type { SchemaRegistry } from '../../src/schema-registry/start/standalone-registry.ts';
 import { startRegistry } from '../schema-registry/registry-client.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { runCommand } from './run-command.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'odradek-'));
+const directory = temporaryDirectory();
 const file = join(directory, 'order.avsc');
 const order = { type: 'record', name: 'Order', fields: [{ name: 'id', type: 'long' }] };
 
@@ -26,8 +26,6 @@ afterEach(async () => {
   await registry.close();
   await broker.stop();
 });
-
-afterAll(() => rmSync(directory, { recursive: true }));
 
 async function run(...words: readonly string[]): Promise<string> {
   const { stdout } = await runCommand(['schemas', ...words, '--registry', registry.url]);

@@ -1,10 +1,7 @@
-// Tests how `odradek consume --share` prints and acknowledges records.
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { newProgram } from '../../src/cli/program.ts';
 import { type Broker, startBroker } from '../../src/index.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { runCommand } from './run-command.ts';
 
 let broker: Broker;
@@ -51,7 +48,7 @@ it('redelivers a released record, but not a rejected one', async () => {
 });
 
 it('resumes after its broker restarts', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'odradek-share-'));
+  const directory = temporaryDirectory();
   let own = await startBroker({ port: 0, dataDir: directory });
   const { port } = own.listeners[0]!;
   const runThere = (...words: string[]): Promise<unknown> =>
@@ -69,7 +66,6 @@ it('resumes after its broker restarts', async () => {
     await consuming;
   });
   await own.stop();
-  rmSync(directory, { recursive: true });
   expect(stdout.toString()).toMatch(/<0=first>(<0=first>|<1=second>)$/);
   expect(stderr).toContain(': waiting');
 });

@@ -1,18 +1,18 @@
 /** `odradek snapshot`, through a proxy that disturbs the download. */
 import { once } from 'node:events';
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { startBroker } from '../../src/index.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
-import { until } from '../support/until.js';
+import { waitUntil } from '../support/progress.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { buildProgram, killAll, Program } from './program-process.ts';
 import { runCommand } from './run-command.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'odradek-download-'));
+const root = temporaryDirectory();
 const SEGMENT = 'orders-0/00000000000000000000.log';
 let adminUrl: string;
 
@@ -21,16 +21,9 @@ beforeAll(async () => {
   const broker = new Program(['start', '--memory', '--testing', '--port=0', '--admin-port=0']);
   const [address] = await broker.serving();
   await runCommand(['produce', 'orders', 'first', '-b', address!]);
-  adminUrl = await until(
-    'the admin URL',
-    60_000,
-    () => /http:\/\/[\d.:]+/.exec(broker.output)?.[0],
-  );
+  adminUrl = await waitUntil(() => /http:\/\/[\d.:]+/.exec(broker.output)?.[0], 'the admin URL');
 });
-afterAll(async () => {
-  await killAll();
-  rmSync(root, { recursive: true });
-});
+afterAll(killAll);
 
 /** Returns the address of a proxy. `onFile` returns the content to send for a file, or null to send no response. */
 async function startProxy(onFile: (url: string, body: Buffer) => Buffer | null) {

@@ -1,19 +1,19 @@
 import { execFile } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { until } from '../support/until.js';
+import { waitUntil } from '../support/progress.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { buildProgram, killAll, Program } from './program-process.ts';
 
 const ODRADEK = fileURLToPath(new URL('../../bin/odradek.js', import.meta.url));
-const directory = mkdtempSync(join(tmpdir(), 'odradek-'));
+const directory = temporaryDirectory();
 let bootstrap: string[];
 
 function newTemporaryDirectory() {
-  const path = mkdtempSync(join(directory, 'tmp-'));
+  const path = temporaryDirectory('tmp');
   // Newer versions of Node keep their compile cache in the same directory.
   return {
     path,
@@ -29,10 +29,7 @@ beforeAll(async () => {
   expect(await new Program(['produce', 'pages', ...values, ...bootstrap]).ended).toBe(0);
 });
 
-afterAll(async () => {
-  await killAll();
-  rmSync(directory, { recursive: true });
-});
+afterAll(killAll);
 
 it('stops a running query on SIGINT and leaves no file behind', async () => {
   const { path, env } = newTemporaryDirectory();
@@ -40,10 +37,9 @@ it('stops a running query on SIGINT and leaves no file behind', async () => {
   const endless = 'from range(1000000000000000) where range < 100000 or hash(range) = 1';
   const query = `from pages; copy (${endless}) to '${output}'`;
   const program = new Program(['sql', query, ...bootstrap], { env });
-  await until(
-    () => `the query to start: ${program.output}`,
-    120_000,
+  await waitUntil(
     () => existsSync(output),
+    () => `the query to start: ${program.output}`,
   );
   expect(await program.stop('SIGINT')).toBe(130);
   expect(readdirSync(path)).toEqual([]);

@@ -1,14 +1,14 @@
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Client } from '../../src/client/client.ts';
 import { Producer } from '../../src/client/producer/producer.ts';
 import { startTestBroker, type TestBroker } from '../../src/testing/index.ts';
 import { POSTPONED_RETENTION } from '../support/retention.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { runCommand } from './run-command.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'odradek-'));
+const directory = temporaryDirectory();
 let kafka: TestBroker;
 
 async function odradek(...words: string[]) {
@@ -30,10 +30,7 @@ beforeAll(async () => {
   await odradek('produce', 'eu.Cities', '{"city":"Oslo","land":"NO"}');
 });
 
-afterAll(async () => {
-  await kafka.stop();
-  rmSync(directory, { recursive: true });
-});
+afterAll(() => kafka.stop());
 
 it('prints a table, JSON and CSV', async () => {
   const query = 'select city, sum(total) from orders group by 1 order by 2';
@@ -185,7 +182,7 @@ it.each([
   ['install httpfs', 'does not install or load extensions'],
   ['set autoinstall_known_extensions = true', 'locked'],
 ])('rejects %j and leaves no file behind', async (query, message) => {
-  const temporary = mkdtempSync(join(directory, 'tmp-'));
+  const temporary = temporaryDirectory('tmp');
   for (const name of ['TMPDIR', 'TEMP']) vi.stubEnv(name, temporary);
   const error = await sql(query).catch((it: Error) => it);
   vi.unstubAllEnvs();

@@ -1,11 +1,10 @@
 /** `odradek start --brokers` with topics, services and security, and what a local start prints. */
 
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
 import { Kafka, logLevel } from 'kafkajs';
-import { afterEach, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { afterEach, beforeAll, expect, it } from 'vitest';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { buildProgram, killAll, Program } from './program-process.ts';
 import { runCommand } from './run-command.ts';
 
@@ -123,8 +122,7 @@ function membersOf({ child }: Program): number[] {
 }
 
 it('a cluster outlives a killed broker, starts it again on SIGUSR2, and fails with the last', async () => {
-  const dataDir = mkdtempSync(join(tmpdir(), 'odradek-failover-'));
-  onTestFinished(() => rmSync(dataDir, { recursive: true }));
+  const dataDir = temporaryDirectory();
   const options = ['--port', '0', '--brokers', '3', '--topic', 'orders', '-d', dataDir];
   const program = new Program(['start', ...options]);
   const target = ['-b', (await program.serving()).join()];
@@ -145,8 +143,7 @@ it('a cluster outlives a killed broker, starts it again on SIGUSR2, and fails wi
 }, 180_000);
 
 it('a broker keeps its admin port when SIGUSR2 starts it again', async () => {
-  const dataDir = mkdtempSync(join(tmpdir(), 'odradek-admin-port-'));
-  onTestFinished(() => rmSync(dataDir, { recursive: true }));
+  const dataDir = temporaryDirectory();
   const options = ['--port', '0', '--admin-port', '0', '--brokers', '3', '--json', '-d', dataDir];
   const program = new Program(['start', ...options]);
   await expect.poll(() => program.output, PATIENT).toContain('"warnings"');

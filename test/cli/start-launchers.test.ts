@@ -1,18 +1,18 @@
 /** No broker is left behind when it runs below `npm start` or `npx`, and a taken port fails startup without side effects. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { isForegroundScript } from '../../src/platform/process/parent-exit.ts';
 import { accepts } from '../support/accepts.js';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { buildProgram, killAll, Program } from './program-process.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
-const project = mkdtempSync(join(tmpdir(), 'odradek launchers '));
+const project = temporaryDirectory('with spaces');
 const IN_MEMORY = ['--port', '0', '--memory'];
 /** Run through Node, because `npm` is a batch file on Windows. */
 const NPM = [
@@ -34,7 +34,6 @@ beforeAll(() => {
   );
 });
 afterEach(killAll);
-afterAll(() => rmSync(project, { recursive: true, force: true, maxRetries: 10 }));
 
 /** Kills the process once the broker below it serves, and waits until no process holds the output pipe. */
 async function expectNoSurvivor(args: readonly string[], signal: NodeJS.Signals): Promise<void> {

@@ -1,22 +1,19 @@
-import { cpSync, existsSync, mkdtempSync, openSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, openSync, rmSync } from 'node:fs';
 import { type AddressInfo, connect, createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { accepts } from '../support/accepts.js';
 import { TcpClient } from '../support/tcp-client.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { buildProgram, killAll, Program } from './program-process.ts';
 
 let directory = '';
 beforeAll(buildProgram);
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'odradek-process-'));
+  directory = temporaryDirectory();
 });
-afterEach(async () => {
-  await killAll();
-  rmSync(directory, { recursive: true, force: true });
-});
+afterEach(killAll);
 
 /** Sends an invalid frame, which makes the broker close the connection and write a log line. */
 async function makeItLog(address: string): Promise<void> {

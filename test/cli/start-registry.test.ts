@@ -1,21 +1,18 @@
 /** Tests `odradek start` with an embedded schema registry. */
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { sendRequest } from '../schema-registry/registry-client.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { buildProgram, killAll, Program } from './program-process.ts';
 import { runCommand } from './run-command.ts';
 
 let directory = '';
 beforeAll(buildProgram);
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'odradek-registry-'));
+  directory = temporaryDirectory();
 });
-afterEach(async () => {
-  await killAll();
-  rmSync(directory, { recursive: true, force: true });
-});
+afterEach(killAll);
 
 async function registryOf(program: Program): Promise<{ readonly url: string }> {
   await program.serving();

@@ -1,24 +1,22 @@
 /** `odradek start --testing --with-parent`, as tests in other languages start it. */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
+import { afterEach, beforeAll, expect, it } from 'vitest';
 import { startTestBroker } from '../../src/testing/index.ts';
 import { accepts } from '../support/accepts.js';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { buildProgram, killAll, Program } from './program-process.ts';
 import { runCommand } from './run-command.ts';
 
 const ONE = ['start', '--port', '0', '--memory', '--testing'];
 
 const ODRADEK = fileURLToPath(new URL('../../bin/odradek.js', import.meta.url));
-const scratch = mkdtempSync(join(tmpdir(), 'odradek-start-'));
+const scratch = temporaryDirectory();
 
-afterAll(() => rmSync(scratch, { recursive: true }));
 beforeAll(buildProgram);
 afterEach(killAll);
 

@@ -1,8 +1,8 @@
 /** `odradek start --topics`, on a real process. */
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { buildProgram, killAll, Program } from './program-process.ts';
 import { runCommand } from './run-command.ts';
 
@@ -14,12 +14,9 @@ let cwd: string;
 
 beforeAll(buildProgram);
 beforeEach(() => {
-  cwd = mkdtempSync(join(tmpdir(), 'odradek-topics-'));
+  cwd = temporaryDirectory();
 });
-afterEach(async () => {
-  await killAll();
-  rmSync(cwd, { recursive: true });
-});
+afterEach(killAll);
 
 function start(topics: string, more: string[] = []): Program {
   writeFileSync(join(cwd, 'topics.json'), `{ ${topics} }`);

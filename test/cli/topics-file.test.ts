@@ -1,13 +1,12 @@
 /** The file of `--topics`, as people write and save it. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { readTopicsFile } from '../../src/testing/seeding/topics-file.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
-const directory = mkdtempSync(join(tmpdir(), 'odradek-topics-'));
+const directory = temporaryDirectory();
 const path = join(directory, 'topics.json');
-afterAll(() => rmSync(directory, { recursive: true }));
 
 function read(content: string | Buffer) {
   writeFileSync(path, content);

@@ -1,6 +1,5 @@
 /** `odradek verify` and its repair, on directories that a simulated broker or an earlier release has written. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { Disk } from '../../src/broker/log/disk.ts';
@@ -21,15 +20,15 @@ import {
   TRANSACTION_PROPERTIES,
 } from '../simulator/transactions.ts';
 import { createSimTopic } from '../support/create-topic.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 let root = '';
 
 beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'verify-repair-'));
+  root = temporaryDirectory();
 });
 
 afterEach(() => {
-  rmSync(root, { recursive: true });
   vi.restoreAllMocks();
   process.exitCode = 0;
 });

@@ -1,7 +1,6 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { Prng } from '../../src/base/prng.ts';
 import { ZERO_UUID } from '../../src/base/uuid.ts';
 import { LogManager } from '../../src/broker/log/manager/log-manager.ts';
@@ -10,15 +9,12 @@ import { verifyDirectory } from '../../src/broker/runtime/offline/verify-directo
 import { describeChange } from '../../src/cli/storage/verify-report.ts';
 import { lockDirectories } from '../../src/platform/files/directory-lock.ts';
 import { batchOf, CapturingLogger, smallConfig, WALL_MS } from '../broker/log/store.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 let root = '';
 
 beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'verify-'));
-});
-
-afterEach(() => {
-  rmSync(root, { recursive: true });
+  root = temporaryDirectory();
 });
 
 function fill(stopsCleanly: boolean): void {

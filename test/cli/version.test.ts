@@ -4,17 +4,15 @@ import {
   appendFileSync,
   cpSync,
   mkdirSync,
-  mkdtempSync,
   readFileSync,
-  rmSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { builtCommit } from '../../config/build/build-state.js';
 import { findCommit } from '../../config/build/commit.js';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { buildProgram, Program } from './program-process.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -22,11 +20,10 @@ const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 
 let directory: string;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'odradek-version-'));
+  directory = temporaryDirectory();
 });
 afterEach(() => {
   vi.unstubAllEnvs();
-  rmSync(directory, { recursive: true, force: true });
 });
 
 function node(cwd: string, ...args: string[]) {

@@ -1,15 +1,15 @@
 /** Authenticates the users of other services by checking their passwords against the brokers. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
 import { BrokerPasswordVerifier } from '../../src/client/broker-password-verifier.ts';
 import { startBroker } from '../../src/index.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 it('checks the password, even for a server that authenticates with a token itself', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'odradek-passwords-'));
+  const directory = temporaryDirectory();
   const token = join(directory, 'token');
   writeFileSync(token, 'a.b.c');
   const broker = await startBroker({ port: 0, users: { alice: 'secret' } });
@@ -25,7 +25,6 @@ it('checks the password, even for a server that authenticates with a token itsel
     expect(await passwords.check('alice', 'wrong')).toBe(false);
   } finally {
     await broker.stop();
-    rmSync(directory, { recursive: true });
   }
 });
 

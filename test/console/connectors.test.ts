@@ -1,15 +1,15 @@
 /** Tests the console's API for Connect, which forwards the user's credentials to the worker beside the broker. */
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { devNull, tmpdir } from 'node:os';
+import { mkdirSync } from 'node:fs';
+import { devNull } from 'node:os';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import type { ConnectorView, Session } from '../../src/console/api-types.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { callApi, tokenOf } from './api-client.ts';
 
 it('reports a failed task, restarts it, lists its offsets, and pauses it', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'odradek-sink-'));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  const directory = temporaryDirectory();
   await using kafka = await startTestBroker({
     console: true,
     tls: true,

@@ -7,7 +7,7 @@ import type { Session, TopicList } from '../../src/console/api-types.ts';
 import type { FindingList, InFlightView } from '../../src/console/monitor/overview-types.ts';
 import { startBroker } from '../../src/index.ts';
 import { runCommand } from '../cli/run-command.ts';
-import { until } from '../support/until.js';
+import { waitUntil } from '../support/progress.ts';
 import { callApi, tokenOf } from './api-client.ts';
 
 type Refusal = { readonly error: string };
@@ -91,10 +91,10 @@ it('shows records in flight and explanations only for the groups and topics that
   );
   const consumer = new ShareConsumer(client, 'workers', ['jobs', 'salaries']);
   let heldCount = 0;
-  await until('both records', 60_000, async () => {
+  await waitUntil(async () => {
     heldCount += (await consumer.poll()).length;
     return heldCount === 2;
-  });
+  }, 'both records');
 
   const own = { 'x-odradek-token': await tokenOf(broker) };
   const get = async <Body>(user: string, path: string): Promise<Body> => {
@@ -104,10 +104,10 @@ it('shows records in flight and explanations only for the groups and topics that
     });
     const headers = { ...own, 'x-odradek-session': login.body.session };
     // The first sample of a slow machine can take longer than a request waits for it.
-    return until(`${path} for ${user}`, 60_000, async () => {
+    return waitUntil(async () => {
       const { status, body } = await callApi<Body>(broker, 'GET', path, headers);
       return status === 200 && body;
-    });
+    }, `${path} for ${user}`);
   };
   const inFlight = async (user: string) => {
     const { held, gaps } = await get<InFlightView>(user, 'group/in-flight?name=workers');

@@ -1,21 +1,18 @@
 /** Runs the commands of docs/getting-started.md in order, and compares their output with the page. Runs the README's test. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { buildProgram, killAll, Program } from '../cli/program-process.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { codeBlocksOf, root, wordsOf } from './pages.ts';
 
 const blocks = codeBlocksOf('docs/getting-started.md');
-const directory = mkdtempSync(join(tmpdir(), 'odradek-tutorial-'));
+const directory = temporaryDirectory();
 
-afterAll(async () => {
-  await killAll();
-  rmSync(directory, { recursive: true });
-});
+afterAll(killAll);
 
 /** Splits output into lines, and masks what differs between runs: ports, the data directory and durations. */
 function linesOf(output: string): string[] {

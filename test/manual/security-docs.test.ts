@@ -1,23 +1,22 @@
 /**
  * Runs the setups of docs/operating/security.md verbatim: each broker must start, and each command must authenticate.
  */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it } from 'vitest';
 import { parseProperties } from '../../src/base/text/properties.ts';
 import { runCommandLine } from '../../src/cli/command-line.ts';
 import { type Broker, startBroker } from '../../src/index.ts';
 import { runCommand } from '../cli/run-command.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const page = readFileSync(new URL('../../docs/operating/security.md', import.meta.url), 'utf8');
 const keystores = fileURLToPath(new URL('../fixtures/keystores', import.meta.url));
-const directory = mkdtempSync(join(tmpdir(), 'odradek-set-ups-'));
+const directory = temporaryDirectory();
 let broker: Broker | undefined;
 
 afterEach(() => broker?.stop());
-afterAll(() => rmSync(directory, { recursive: true }));
 
 /** Returns the files and commands between this heading and the next. */
 function setUpOf(heading: string): { files: Map<string, string>; commands: string[] } {

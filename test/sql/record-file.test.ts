@@ -1,5 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DuckDBInstance } from '@duckdb/node-api';
 import { expect, it, onTestFinished } from 'vitest';
@@ -10,6 +9,7 @@ import { RecordFile } from '../../src/sql/record-file.ts';
 import { ShapeMatcher } from '../../src/sql/shape-matcher.ts';
 import { topicViewSql } from '../../src/sql/topic-view.ts';
 import type { ValueShape } from '../../src/sql/value-shape.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { byTier } from '../support/tier.ts';
 
 const EMPTY = { topic: 't', partition: 0, offset: 0, timestamp: 0, key: null, value: null };
@@ -23,13 +23,12 @@ function write(records: readonly Partial<FetchedRecord>[], type?: ValueType) {
 }
 
 async function query(records: readonly Partial<FetchedRecord>[], sql: string) {
-  const directory = mkdtempSync(join(tmpdir(), "odradek-[a]'key=1-"));
+  const directory = temporaryDirectory("[a]'key=1");
   const instance = await DuckDBInstance.create();
   const connection = await instance.connect();
   onTestFinished(() => {
     connection.closeSync();
     instance.closeSync();
-    rmSync(directory, { recursive: true });
   });
   const { file, bytes } = write(records);
   const path = join(directory, 't.parquet');

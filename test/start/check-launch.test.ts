@@ -1,10 +1,10 @@
 /** The mistakes that `--fresh` and `restart` must find before their irreversible step. */
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { checkLaunch } from '../../src/start/check-launch.ts';
 import type { LaunchPlan } from '../../src/start/launch.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 /** These ports count as free, so the check does not bind them. */
 const freedPorts = [19_092, 19_093];
@@ -34,8 +34,7 @@ it('the check refuses a size limit without a recording', async () => {
 });
 
 it('the check refuses a recording that cannot be written, and creates none', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'odradek-check-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryDirectory();
   await expect(check({ record: join(directory, 'absent', 'tape') })).rejects.toThrow(
     'the recording cannot be written',
   );

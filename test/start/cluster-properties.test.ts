@@ -1,7 +1,6 @@
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { KafkaConfig } from '../../src/broker/core/config/kafka-config.ts';
 import {
   findClusterDirectories,
@@ -9,6 +8,7 @@ import {
 } from '../../src/start/cluster-directories.ts';
 import { layOut, memberProperties } from '../../src/start/cluster-properties.ts';
 import { controllerCountOf } from '../../src/start/cluster-size.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const NONE: ReadonlyMap<string, string> = new Map();
 const CLUSTER_ID = 'MkU3OEVBNTcwNTJENDM2Qg';
@@ -97,18 +97,8 @@ describe('the nodes of a local cluster', () => {
 });
 
 describe('the directories of a local cluster', () => {
-  const directories: string[] = [];
-  afterEach(() => {
-    for (const directory of directories.splice(0)) rmSync(directory, { recursive: true });
-  });
-  const newDirectory = (): string => {
-    const directory = mkdtempSync(join(tmpdir(), 'odradek-cluster-'));
-    directories.push(directory);
-    return directory;
-  };
-
   it('local cluster directories determine the broker count and the cluster id', () => {
-    const dataDir = newDirectory();
+    const dataDir = temporaryDirectory();
     const directories = findClusterDirectories(dataDir, 3);
     expect(directories.clusterId).toBeNull();
     expect(directories.dataDirs).toEqual([1, 2, 3].map((id) => join(dataDir, `broker-${id}`)));
@@ -124,7 +114,7 @@ describe('the directories of a local cluster', () => {
   });
 
   it('a local cluster keeps its size when a broker has lost its directory', () => {
-    const dataDir = newDirectory();
+    const dataDir = temporaryDirectory();
     const directories = findClusterDirectories(dataDir, 3);
     makeClusterDirectories(directories.dataDirs);
     rmSync(join(dataDir, 'broker-2'), { recursive: true });
@@ -138,7 +128,7 @@ describe('the directories of a local cluster', () => {
   });
 
   it('local cluster directories are not created inside the data directory of a single broker', () => {
-    const dataDir = newDirectory();
+    const dataDir = temporaryDirectory();
     mkdirSync(dataDir, { recursive: true });
     writeFileSync(join(dataDir, 'meta.properties'), '');
     expect(() => findClusterDirectories(dataDir, 3)).toThrow(

@@ -1,9 +1,8 @@
 /** Tests realistic configurations: the properties files and environment variables in test/fixtures/config. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { parseProperties } from '../../src/base/text/properties.ts';
 import { KafkaConfig } from '../../src/broker/core/config/kafka-config.ts';
 import { startBroker } from '../../src/index.ts';
@@ -14,13 +13,13 @@ import {
   unknownConfigWarning,
 } from '../../src/start/node-config.ts';
 import { nodeProperties } from '../../src/start/node-properties.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const fixtures = fileURLToPath(new URL('../fixtures/config/', import.meta.url));
 let directory = '';
 beforeAll(() => {
-  directory = mkdtempSync(join(tmpdir(), 'odradek-config-'));
+  directory = temporaryDirectory();
 });
-afterAll(() => rmSync(directory, { recursive: true }));
 
 /** Writes a server.properties with one comment line followed by `lines`, and returns its path. */
 function write(...lines: readonly string[]): string {

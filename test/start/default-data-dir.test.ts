@@ -1,7 +1,6 @@
 /** The `.gitignore` of the default data directory. */
 
 import * as fs from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { type StartBrokerOptions, startBroker } from '../../src/index.ts';
@@ -10,6 +9,7 @@ import { openSecurity } from '../../src/start/security/security.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
 import { buildProgram, killAll, Program } from '../cli/program-process.ts';
 import { runCommand } from '../cli/run-command.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const DATA = 'odradek-data';
 const IGNORE = join(DATA, '.gitignore');
@@ -18,13 +18,12 @@ let project = '';
 
 beforeAll(buildProgram);
 beforeEach(() => {
-  project = fs.mkdtempSync(join(tmpdir(), 'odradek-'));
+  project = temporaryDirectory();
   process.chdir(project);
 });
 afterEach(async () => {
   await killAll();
   process.chdir(origin);
-  fs.rmSync(project, { recursive: true });
 });
 
 async function run(options: StartBrokerOptions = {}): Promise<void> {

@@ -1,15 +1,14 @@
 /** Which brokers turn `odradek.fetch.early.response` on. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { type NodeOptions, nodeProperties } from '../../src/start/node-properties.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const KEY = 'odradek.fetch.early.response';
-const directory = mkdtempSync(join(tmpdir(), 'odradek-early-'));
+const directory = temporaryDirectory();
 const configFile = join(directory, 'server.properties');
 writeFileSync(configFile, 'num.partitions=2\n');
-afterAll(() => rmSync(directory, { recursive: true }));
 
 it.each<[string, NodeOptions, string | undefined]>([
   ['a local broker', {}, 'true'],

@@ -1,7 +1,6 @@
 /** Starts each kind of entry point with all the options that it has, and uses what each option provides. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { request } from 'node:https';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { ConfigResourceTypes, Kafka, type KafkaConfig, logLevel } from 'kafkajs';
@@ -13,7 +12,8 @@ import { startHostedBroker } from '../../src/testing/hosted/index.ts';
 import { startTestBroker, startTestCluster, type TopicAccess } from '../../src/testing/index.ts';
 import { openShared, startSharedBroker } from '../../src/testing/library/shared-broker.ts';
 import { buildProgram, killAll, Program } from '../cli/program-process.ts';
-import { until } from '../support/until.js';
+import { waitUntil } from '../support/progress.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 type Started = Pick<ServiceAccess, 'schemaRegistryUrl' | 'restUrl' | 'connectUrl'> &
   Partial<Pick<TopicAccess, 'records'>> & {
@@ -24,7 +24,7 @@ type Started = Pick<ServiceAccess, 'schemaRegistryUrl' | 'restUrl' | 'connectUrl
   };
 
 const timeoutMs = 60_000;
-const directory = mkdtempSync(join(tmpdir(), 'odradek-entry-points-'));
+const directory = temporaryDirectory();
 const AUTHORIZATION = `Basic ${btoa('alice:secret')}`;
 const BILL = { type: 'record', name: 'Bill', fields: [{ name: 'total', type: 'int' }] };
 const OPTIONS = {
@@ -175,10 +175,7 @@ beforeAll(async () => {
   await (await cluster.snapshot()).save(join(directory, '2'));
 });
 
-afterAll(async () => {
-  await killAll();
-  rmSync(directory, { recursive: true });
-});
+afterAll(killAll);
 
 describe.each(ENTRY_POINTS)('$name', ({ brokers, lacks = [], start }) => {
   const names = (Object.keys(OPTIONS) as Option[]).filter((name) => !lacks.includes(name));
@@ -238,10 +235,9 @@ async function command({ from, brokers }: { from?: string; brokers?: number }): 
     from === undefined ? `--brokers=${brokers}` : `--from=${from}`,
   ]);
   const line = /^\{"bootstrapServers.*\n/m;
-  await until(
-    'the addresses',
-    timeoutMs,
+  await waitUntil(
     () => line.test(program.output) || program.child.exitCode !== null,
+    'the addresses',
   );
   expect(program.output).toMatch(line);
   const addresses = JSON.parse(line.exec(program.output)![0]);

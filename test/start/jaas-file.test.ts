@@ -1,11 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { ListenerConfig } from '../../src/broker/core/config/listener-config.ts';
 import { parseJaasConfig } from '../../src/protocol/sasl/jaas.ts';
 import { nodeProperties } from '../../src/start/node-properties.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const PLAIN = 'org.apache.kafka.common.security.plain.PlainLoginModule';
 const SCRAM = 'org.apache.kafka.common.security.scram.ScramLoginModule';
@@ -16,11 +16,9 @@ let directory: string;
 let path: string;
 
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'odradek-jaas-'));
+  directory = temporaryDirectory();
   path = join(directory, 'jaas.conf');
 });
-
-afterEach(() => rmSync(directory, { recursive: true }));
 
 function propertiesWith(
   file: string | Buffer,

@@ -1,20 +1,12 @@
 // Tests the V8 code cache of the built library (config/build/cached-chunks.js), each time in a copy of the package.
 import { execFile } from 'node:child_process';
-import {
-  cpSync,
-  mkdtempSync,
-  readdirSync,
-  rmSync,
-  statSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
 import { build } from 'rolldown';
-import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
+import { beforeAll, beforeEach, expect, it } from 'vitest';
 import { buildProgram } from '../cli/program-process.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const root = join(import.meta.dirname, '../..');
 const PROGRAM = `
@@ -27,14 +19,13 @@ let directory: string;
 
 beforeAll(buildProgram, 600_000);
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'odradek-library-'));
+  directory = temporaryDirectory();
   for (const path of ['package.json', 'bin', 'dist/bundle']) {
     cpSync(join(root, path), join(directory, path), { recursive: true });
   }
   symlinkSync(join(root, 'node_modules'), join(directory, 'node_modules'), 'junction');
   writeFileSync(join(directory, 'program.js'), PROGRAM);
 });
-afterEach(() => rmSync(directory, { recursive: true }));
 
 async function run(...args: string[]): Promise<string> {
   return (await promisify(execFile)(process.execPath, args, { cwd: directory })).stdout;

@@ -1,8 +1,7 @@
 /** Tests a cluster of several brokers in this process, on real sockets. */
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import {
@@ -15,19 +14,15 @@ import {
 import type { DecodedBatch } from '../../src/protocol/records/decode-batch.ts';
 import { batchesOf, batchOf, fetchRequest, produceRequest } from '../simulator/topics.ts';
 import { createTopicOverTcp } from '../support/create-topic.ts';
+import { waitUntil } from '../support/progress.ts';
 import { POSTPONED_RETENTION } from '../support/retention.ts';
 import { TcpClient } from '../support/tcp-client.ts';
-import { until } from '../support/until.js';
-
-/** Upper bound for each wait. The controller detects a killed leader only after the session timeout of nine seconds. */
-const TIMEOUT_MS = 120_000;
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const clusters: Cluster[] = [];
-const directories: string[] = [];
 
 afterEach(async () => {
   await Promise.all(clusters.splice(0).map((cluster) => cluster.stop()));
-  for (const directory of directories.splice(0)) rmSync(directory, { recursive: true });
 });
 
 async function start(options: StartClusterOptions = {}): Promise<Cluster> {
@@ -37,12 +32,6 @@ async function start(options: StartClusterOptions = {}): Promise<Cluster> {
   });
   clusters.push(cluster);
   return cluster;
-}
-
-function newDirectory(): string {
-  const directory = mkdtempSync(join(tmpdir(), 'odradek-cluster-'));
-  directories.push(directory);
-  return directory;
 }
 
 /** Runs `work` with a client that is connected to any running broker. */
@@ -85,11 +74,11 @@ function leaderAmong(
   topic: string,
   isIt: (state: PartitionState) => boolean,
 ): Promise<ClusterBroker> {
-  return until('the leader', TIMEOUT_MS, async () => {
+  return waitUntil(async () => {
     const state = await findPartition(cluster, topic);
     const isFound = state !== null && state.leaderId > 0 && isIt(state);
     return isFound ? cluster.brokers[state.leaderId - 1]! : null;
-  });
+  }, 'the leader');
 }
 
 function runningLeader(cluster: Cluster, topic: string): Promise<ClusterBroker> {
@@ -98,22 +87,20 @@ function runningLeader(cluster: Cluster, topic: string): Promise<ClusterBroker> 
 
 /** Produces one record with acks=all, and retries while the partition has no leader. */
 async function produce(cluster: Cluster, topic: string, value: string): Promise<void> {
-  await until(`acknowledging ${value}`, TIMEOUT_MS, async () => {
+  await waitUntil(async () => {
     const leader = await runningLeader(cluster, topic);
     const request = produceRequest(topic, 0, batchOf([value]));
     const response = await withBroker(leader.bootstrapServers, (client) =>
       client.request('Produce', 9, request),
     );
     return response.responses[0]!.partitionResponses[0]!.errorCode === 0 ? true : null;
-  });
+  }, `acknowledging ${value}`);
 }
 
 async function readValues(cluster: Cluster, topic: string): Promise<string[]> {
   const values: string[] = [];
   for (;;) {
-    const batches = await until('what to read', TIMEOUT_MS, () =>
-      fetchFrom(cluster, topic, values.length),
-    );
+    const batches = await waitUntil(() => fetchFrom(cluster, topic, values.length), 'what to read');
     if (batches.length === 0) return values;
     values.push(...batches.flatMap(({ records }) => records.map(({ value }) => String(value))));
   }
@@ -166,7 +153,7 @@ describe('a cluster in one process', () => {
   it.each(process.platform === 'win32' ? ['memory'] : ['memory', 'files'])(
     'two killed brokers serve without the stopped third, on %s',
     async (storage) => {
-      const cluster = await start(storage === 'files' ? { dataDir: newDirectory() } : {});
+      const cluster = await start(storage === 'files' ? { dataDir: temporaryDirectory() } : {});
       await createWithDefaultReplication(cluster, 'orders');
       await cluster.brokers[2]!.stop();
       await produce(cluster, 'orders', 'before');
@@ -190,7 +177,7 @@ describe('a cluster in one process', () => {
   });
 
   it('a local cluster keeps its data across a restart', async () => {
-    const dataDir = newDirectory();
+    const dataDir = temporaryDirectory();
     const first = await start({ dataDir });
     await createWithDefaultReplication(first, 'orders');
     await leaderAmong(first, 'orders', isWhole);
@@ -208,21 +195,21 @@ describe('a cluster in one process', () => {
   });
 
   it('a local cluster loses no acknowledged record when all brokers are killed', async () => {
-    const cluster = await start({ dataDir: newDirectory() });
+    const cluster = await start({ dataDir: temporaryDirectory() });
     await createWithDefaultReplication(cluster, 'orders');
     await produce(cluster, 'orders', 'one');
     await Promise.all(cluster.brokers.map((broker) => broker.kill()));
     await Promise.all(cluster.brokers.map((broker) => broker.restart()));
     // The records become visible only after the followers have fetched and the high watermark has advanced.
-    const values = await until('what was acknowledged', TIMEOUT_MS, async () => {
+    const values = await waitUntil(async () => {
       const found = await readValues(cluster, 'orders');
       return found.length > 0 ? found : null;
-    });
+    }, 'what was acknowledged');
     expect(values).toEqual(['one']);
   });
 
   it('a broker fails to restart while its port is in use, and restarts once it is free', async () => {
-    const cluster = await start({ dataDir: newDirectory() });
+    const cluster = await start({ dataDir: temporaryDirectory() });
     const broker = cluster.brokers[0]!;
     await broker.stop();
     const [host, port] = broker.bootstrapServers.split(':');

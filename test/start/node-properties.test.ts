@@ -1,8 +1,7 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { KafkaConfig } from '../../src/broker/core/config/kafka-config.ts';
 import { ConfigError } from '../../src/protocol/config/config-value.ts';
 import { configErrorText } from '../../src/start/node-config.ts';
@@ -12,12 +11,13 @@ import {
   nodeProperties,
   overridesFrom,
 } from '../../src/start/node-properties.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 let directory: string;
 let file: string;
 
 beforeAll(() => {
-  directory = mkdtempSync(join(tmpdir(), 'odradek-properties-'));
+  directory = temporaryDirectory();
   file = join(directory, 'server.properties');
   const lines = [
     'process.roles=broker,controller',
@@ -29,8 +29,6 @@ beforeAll(() => {
   ];
   writeFileSync(file, lines.join('\n'));
 });
-
-afterAll(() => rmSync(directory, { recursive: true }));
 
 function configOf(options: NodeOptions): KafkaConfig {
   return new KafkaConfig(nodeProperties(options));

@@ -1,6 +1,5 @@
 /** Runs the three-node cluster of docs/operating/security.md on this machine, with TLS and SASL between the nodes. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
@@ -15,8 +14,9 @@ import { startBrokerProcess } from '../broker/runtime/start-process.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from '../simulator/topics.ts';
 import { authenticateClient } from '../support/authenticate.ts';
 import { createTopicOverTcp } from '../support/create-topic.ts';
+import { waitUntil } from '../support/progress.ts';
 import { TcpClient } from '../support/tcp-client.ts';
-import { until } from '../support/until.js';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const NODE_IDS = [1, 2, 3];
 const PORTS = [9092, 9093, 9094];
@@ -48,7 +48,7 @@ function propertiesOf(nodeId: number, ports: readonly number[]): string {
 }
 
 beforeAll(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'odradek-secure-'));
+  directory = temporaryDirectory();
   const ports = await findFreePorts('127.0.0.1', NODE_IDS.length * PORTS.length);
   const note = (message: string): void => {
     // On a busy machine, the first election can take long enough to be reported.
@@ -79,10 +79,7 @@ beforeAll(async () => {
   saying.mockRestore();
 });
 
-afterAll(async () => {
-  await Promise.all(nodes.map((node) => node.stop(true)));
-  rmSync(directory, { recursive: true });
-});
+afterAll(() => Promise.all(nodes.map((node) => node.stop(true))));
 
 const TRUST = {
   'ssl.truststore.location': pathOf('truststore.p12'),
@@ -104,14 +101,14 @@ async function open(
 
 /** Produces one record with acks=all, trying each client until one reaches the leader. */
 async function produce(clients: readonly TcpClient[], topic: string): Promise<void> {
-  await until(`a leader of ${topic}`, 120_000, async () => {
+  await waitUntil(async () => {
     for (const client of clients) {
       const request = { ...produceRequest(topic, 0, batchOf(['one'])), timeoutMs: 30_000 };
       const { responses } = await client.request('Produce', PRODUCE_BY_NAME, request);
       if (responses[0]!.partitionResponses[0]!.errorCode === 0) return true;
     }
     return false;
-  });
+  }, `a leader of ${topic}`);
 }
 
 async function isrOf(client: TcpClient, topic: string): Promise<number> {

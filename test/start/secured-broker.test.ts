@@ -1,10 +1,9 @@
 /** Tests `startBroker({ users, tls })` and `odradek start --user … --tls` from a client's side. */
 
-import { existsSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
-import { afterAll, afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it } from 'vitest';
 import { describeLaunch } from '../../src/cli/start/describe-launch.ts';
 import { planStart } from '../../src/cli/start/plan-start.ts';
 import { type Broker, startBroker } from '../../src/index.ts';
@@ -14,15 +13,15 @@ import { openSecurity } from '../../src/start/security/security.ts';
 import { plainNode } from '../../src/start/single-node.ts';
 import { authenticateClient } from '../support/authenticate.ts';
 import { TcpClient } from '../support/tcp-client.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const users = { alice: 'alice-secret', 'böb "b"': 'p=a,s\\s:"ö' };
-const directory = mkdtempSync(join(tmpdir(), 'odradek-secured-'));
+const directory = temporaryDirectory();
 const brokers: Broker[] = [];
 
 afterEach(async () => {
   await Promise.all(brokers.splice(0).map((broker) => broker.stop()));
 });
-afterAll(() => rmSync(directory, { recursive: true }));
 
 async function start(options: Parameters<typeof startBroker>[0]): Promise<Broker> {
   const broker = await startBroker({ port: 0, ...options });

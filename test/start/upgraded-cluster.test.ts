@@ -1,12 +1,10 @@
 /** A local cluster whose voters' addresses are in the metadata log, because `kraft.version` was upgraded. */
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { type Cluster, startCluster } from '../../src/index.ts';
 import { runCommand } from '../cli/run-command.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const UPGRADE = 'features upgrade --feature kraft.version=1';
 const PATIENT = { timeout: 60_000 };
@@ -23,8 +21,7 @@ it('features upgrade waits until the voters have reported to a new leader', asyn
 });
 
 it('an upgraded cluster starts on other ports, and survives a failover there', async () => {
-  const dataDir = mkdtempSync(join(tmpdir(), 'odradek-upgraded-'));
-  onTestFinished(() => rmSync(dataDir, { recursive: true }));
+  const dataDir = temporaryDirectory();
   {
     // The fourth broker is no voter.
     await using first = await startCluster({ dataDir, brokers: 4 });
@@ -38,8 +35,7 @@ it('an upgraded cluster starts on other ports, and survives a failover there', a
 });
 
 it('a follower leaves the former port of its leader, on which another program is silent', async () => {
-  const dataDir = mkdtempSync(join(tmpdir(), 'odradek-moved-'));
-  onTestFinished(() => rmSync(dataDir, { recursive: true }));
+  const dataDir = temporaryDirectory();
   const first = await startCluster({ dataDir });
   await run(first, 'topics create orders --partitions 3').finally(first.stop);
   const sockets = new Set<Socket>();

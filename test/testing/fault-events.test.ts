@@ -1,6 +1,3 @@
-/** Tests the faults that are real events, and the selectors `nth` and `hasRecords`, over TCP. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { UnreplayedRequests } from '../../src/broker/recorder/unreplayed-requests.ts';
@@ -23,6 +20,7 @@ import {
   valuesOf,
 } from '../simulator/topics.ts';
 import { TcpClient } from '../support/tcp-client.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const { NONE, UNKNOWN_MEMBER_ID, REBALANCE_IN_PROGRESS, NOT_COORDINATOR } = ErrorCode;
 const OPTIONS = {
@@ -30,7 +28,7 @@ const OPTIONS = {
   config: { 'offsets.topic.num.partitions': 1, 'transaction.state.log.num.partitions': 1 },
   timeoutMs: 60_000,
 };
-const directory = mkdtempSync(join(tmpdir(), 'odradek-events-'));
+const directory = temporaryDirectory();
 const record = join(directory, 'events.odr');
 let kafka: TestBroker;
 let raw: TcpClient;
@@ -50,7 +48,6 @@ afterAll(async () => {
   // Every event of this file is in the recording.
   expect(openRecording(record).run()).toEqual({ kind: 'end' });
   expect([...new UnreplayedRequests(record)].length).toBeGreaterThan(0);
-  rmSync(directory, { recursive: true });
 });
 
 /** Joins a classic group as its only member, with the client id of `raw`. */

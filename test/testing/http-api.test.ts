@@ -1,10 +1,8 @@
 /** Tests the `/testing` HTTP API and `odradek testing`, which serve tests in other languages and shell scripts. */
 
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
 import { get } from 'node:http';
 import { type AddressInfo, createServer, type Server } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { BrokerProcess } from '../../src/broker/runtime/broker-process.ts';
@@ -15,6 +13,7 @@ import { batchOf, PRODUCE_BY_NAME, produceRequest } from '../simulator/topics.ts
 import { createTopicOverTcp } from '../support/create-topic.ts';
 import { POSTPONED_RETENTION } from '../support/retention.ts';
 import { TcpClient } from '../support/tcp-client.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { brokerWithApi } from './launch-with-api.ts';
 
 let broker: BrokerProcess;
@@ -374,14 +373,13 @@ describe('odradek testing', () => {
 describe('odradek snapshot', () => {
   it('saves a data directory that a test broker can start from', async () => {
     await ask('POST', '/testing/topics', { name: 'saved', records: [{ value: 'a' }] });
-    const parent = mkdtempSync(join(tmpdir(), 'odradek-snapshot-'));
+    const parent = temporaryDirectory();
     const directory = join(parent, 'orders');
     const words = ['snapshot', directory, '--admin', broker.adminUrl!];
     expect((await runCommand(words)).stdout.toString()).toMatch(/^saved \d+ files to .*orders\n$/);
     await expect(runCommand(words)).rejects.toThrow('is not empty');
     await using kafka = await startTestBroker({ from: directory });
     expect((await kafka.records('saved')).map(({ value }) => value)).toEqual(['a']);
-    rmSync(parent, { recursive: true });
     expect((await ask('GET', '/testing/snapshots/1')).status).toBe(404);
   });
 });

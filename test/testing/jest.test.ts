@@ -1,6 +1,3 @@
-/** Tests `odradek/jest`: the per-test broker or topics, which a jest hook creates and the jest environment releases. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { BrokerProcess } from '../../src/broker/runtime/broker-process.ts';
@@ -8,6 +5,7 @@ import { Client } from '../../src/client/client.ts';
 import { CLEANUPS_KEY, type Cleanup } from '../../src/testing/jest/cleanups.ts';
 import { ownBroker, ownTopics, sharedBroker } from '../../src/testing/jest/index.ts';
 import { openRecording } from '../../src/testing/library/recording.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 type Hook = () => Promise<void>;
 
@@ -78,7 +76,7 @@ describe('a broker for each test', () => {
   it('keeps the recording of the first failed test', async () => {
     const runner = inJest();
     const print = vi.spyOn(console, 'error').mockImplementation(() => {});
-    const directory = mkdtempSync(join(tmpdir(), 'odradek-jest-'));
+    const directory = temporaryDirectory();
     const record = join(directory, 'run.odr');
     const kafka = ownBroker({ record });
     for (const [topic, hasFailed] of [
@@ -97,7 +95,6 @@ describe('a broker for each test', () => {
     recording.run();
     const asked = recording.requests({ api: 'Metadata', clientId: 'billing' });
     expect(asked.map(({ topics }) => topics[0]!.topic)).toEqual(['b']);
-    rmSync(directory, { recursive: true });
   });
 
   it('a broker is stopped, and not given to the next test, if it finishes startup after its test has ended', async () => {

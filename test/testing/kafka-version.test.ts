@@ -1,7 +1,5 @@
 /** `kafkaVersion` and `--kafka-version`: a broker that offers only what an older release of Apache Kafka has. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import { describeTopicConfigs } from '../../src/broker/core/config/config-description.ts';
@@ -22,6 +20,7 @@ import { callApi, tokenOf } from '../console/api-client.ts';
 import { SimBroker } from '../simulator/sim-broker.ts';
 import { createSimTopic } from '../support/create-topic.ts';
 import { TcpClient } from '../support/tcp-client.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const SOFTWARE = { clientSoftwareName: 'test', clientSoftwareVersion: '1' };
 
@@ -167,8 +166,7 @@ it.each(['2.8', '3', '3.10', '99.0', 'latest', ''])(
 );
 
 it('a data directory keeps its level without the option, and is refused by an older release', async () => {
-  const dataDir = mkdtempSync(join(tmpdir(), 'odradek-kafka-version-'));
-  onTestFinished(() => rmSync(dataDir, { recursive: true, force: true }));
+  const dataDir = temporaryDirectory();
   await (await startBroker({ port: 0, dataDir, kafkaVersion: '4.3' })).stop();
   await expect(startBroker({ port: 0, dataDir, kafkaVersion: '3.6' })).rejects.toThrow(
     'has metadata.version 30 (4.3-IV0), which Kafka 3.6 does not support. No data was changed',

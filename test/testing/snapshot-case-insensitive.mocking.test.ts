@@ -1,9 +1,8 @@
 /** `snapshot.save()` on a case-insensitive file system. */
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { readdirSync } from 'node:fs';
+import { expect, it, vi } from 'vitest';
 import { startTestBroker } from '../../src/testing/index.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 vi.mock('node:fs', async (importOriginal) => {
   const fs = await importOriginal<typeof import('node:fs')>();
@@ -13,8 +12,7 @@ vi.mock('node:fs', async (importOriginal) => {
 });
 
 it('refuses topics that differ only in case, and writes nothing', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'odradek-case-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryDirectory();
   await using kafka = await startTestBroker();
   await kafka.produce('orders', { value: 'a' });
   const harmless = await kafka.snapshot();

@@ -1,8 +1,7 @@
 /** Tests snapshots: restoring them, starting copies from them, and saving them to disk. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { Client } from '../../src/client/client.ts';
 import { GroupMember } from '../../src/client/group/group-member.ts';
 import { startBroker } from '../../src/index.ts';
@@ -10,15 +9,12 @@ import { startTestBroker, type TestBroker } from '../../src/testing/index.ts';
 import type { MemorySnapshot } from '../../src/testing/snapshot.ts';
 import { batchOf, fetchRequest, produceRequest } from '../simulator/topics.ts';
 import { TcpClient } from '../support/tcp-client.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 let directory: string;
 
 beforeAll(() => {
-  directory = mkdtempSync(join(tmpdir(), 'odradek-snapshot-'));
-});
-
-afterAll(() => {
-  rmSync(directory, { recursive: true });
+  directory = temporaryDirectory();
 });
 
 async function valuesOf(kafka: TestBroker, topic: string): Promise<unknown[]> {

@@ -1,8 +1,4 @@
-/** The `strict` and `ports` options of the test library and of `odradek start`. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterEach, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { afterEach, beforeAll, expect, it } from 'vitest';
 import { findFreePorts } from '../../src/platform/net/free-ports.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { layOut, memberProperties } from '../../src/start/cluster-properties.ts';
@@ -10,6 +6,7 @@ import { nodeProperties } from '../../src/start/node-properties.ts';
 import { startTestBroker, startTestCluster } from '../../src/testing/index.ts';
 import { buildProgram, killAll, Program } from '../cli/program-process.ts';
 import { TcpClient } from '../support/tcp-client.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const HOST = '127.0.0.1';
 
@@ -55,8 +52,7 @@ it('a test cluster listens on its ports, where 0 is a free port', async () => {
 });
 
 it('a test cluster counts from 0 with node.id=0, and so do its saved snapshots', async () => {
-  const saved = mkdtempSync(join(tmpdir(), 'odradek-zero-'));
-  onTestFinished(() => rmSync(saved, { recursive: true }));
+  const saved = temporaryDirectory();
   const options = { brokers: 2, timeoutMs: 30_000 };
   const topics = { orders: { records: [{ value: 'a' }] } };
   await using kafka = await startTestCluster({ ...options, topics, config: { 'node.id': 0 } });

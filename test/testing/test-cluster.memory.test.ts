@@ -1,6 +1,3 @@
-/** Tests `startTestCluster`: leader moves, killed brokers, network partitions and snapshots. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
@@ -8,6 +5,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { Client } from '../../src/client/client.ts';
 import { GroupMember } from '../../src/client/group/group-member.ts';
 import { startTestCluster, type TestCluster } from '../../src/testing/index.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 setFlagsFromString('--expose-gc');
 const collectGarbage = runInNewContext('gc') as () => void;
@@ -147,7 +145,7 @@ it('waits for a restarting broker before it restores a snapshot', async () => {
 });
 
 it('starts copies from a snapshot, in memory or saved', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'odradek-cluster-'));
+  const directory = temporaryDirectory();
   const saved = join(directory, 'saved');
   await kafka.produce('copied', { value: 'a' });
   const before = await kafka.snapshot();
@@ -162,7 +160,6 @@ it('starts copies from a snapshot, in memory or saved', async () => {
     await expect(copy.snapshot()).rejects.toThrow('require an in-memory broker');
   }
   await expect(startTestCluster({ from: saved, brokers: 1 })).rejects.toThrow('contains 3 brokers');
-  rmSync(directory, { recursive: true });
 });
 
 it('a copy that is restored while a broker is down does not advertise the broker of the original', async () => {

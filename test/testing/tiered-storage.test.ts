@@ -1,9 +1,8 @@
 /** A test broker with a remote tier in a directory, and the faults of that store. */
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { DirectoryBackend } from '../../src/broker/runtime/tiering/directory-backend.ts';
@@ -12,14 +11,9 @@ import { startBroker, startCluster } from '../../src/index.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
 import { archivedFiles } from '../broker/log/golden.ts';
 import { runCommand } from '../cli/run-command.ts';
+import { waitUntil } from '../support/progress.ts';
 import { POSTPONED_RETENTION } from '../support/retention.ts';
-import { until } from '../support/until.js';
-
-function newDirectory(): string {
-  const directory = mkdtempSync(join(tmpdir(), 'odradek-tier-'));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
-  return directory;
-}
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const configOf = (tier: string) => ({
   'odradek.tier': tier,
@@ -31,7 +25,7 @@ const configOf = (tier: string) => ({
 });
 
 it('odradek.tier moves the segments of a new topic to a directory, through an outage', async () => {
-  const tier = join(newDirectory(), 'tier');
+  const tier = join(temporaryDirectory(), 'tier');
   const topics = {
     orders: { config: { 'internal.segment.bytes': 100 } },
     table: { config: { 'cleanup.policy': 'compact' } },
@@ -47,11 +41,11 @@ it('odradek.tier moves the segments of a new topic to a directory, through an ou
   await down.hit();
   expect(readdirSync(tier).filter((name) => !name.startsWith('odradek-claim-'))).toEqual([]);
   down.remove();
-  await until('a read from the remote tier', 60_000, async () => {
+  await waitUntil(async () => {
     expect((await kafka.records('orders')).map(({ value }) => value)).toEqual([...'abc']);
     const metrics = await (await fetch(`${kafka.adminUrl}/metrics?topics=true`)).text();
     return /_remotefetchbytes_total\{topic="orders"\} [1-9]/.test(metrics);
-  });
+  }, 'a read from the remote tier');
 });
 
 it.each([
@@ -62,7 +56,7 @@ it.each([
 ])(
   'the released cluster %s serves all its records, and claims its tier',
   async (sample, brokers) => {
-    const directory = newDirectory();
+    const directory = temporaryDirectory();
     for (const [name, content] of archivedFiles(`odradek-${sample}.tar.gz`, '')) {
       mkdirSync(dirname(join(directory, name)), { recursive: true });
       writeFileSync(join(directory, name), content);
@@ -73,7 +67,7 @@ it.each([
     await using broker = await (brokers === 1
       ? startBroker({ port: 0, ...options })
       : startCluster({ brokers, ...options }));
-    await until('the claim', 60_000, () => readdirSync(tier).some((it) => it.endsWith('.json')));
+    await waitUntil(() => readdirSync(tier).some((it) => it.endsWith('.json')), 'the claim');
     const command = ['consume', 't', '--from-beginning', '--exit', '-b', broker.bootstrapServers];
     const values = String((await runCommand(command)).stdout)
       .trim()
@@ -83,7 +77,7 @@ it.each([
 );
 
 it('a test broker keeps its tier when it restores a snapshot', async () => {
-  const tier = newDirectory();
+  const tier = temporaryDirectory();
   const topics = { orders: { config: { 'internal.segment.bytes': 100 } } };
   await using kafka = await startTestBroker({ config: configOf(tier), topics, timeoutMs: 60_000 });
   const filesWith = (suffix: string) =>
@@ -91,20 +85,20 @@ it('a test broker keeps its tier when it restores a snapshot', async () => {
       .map(String)
       .filter((name) => name.endsWith(suffix));
   const claim = () => readFileSync(join(tier, filesWith('.json')[0]!), 'utf8');
-  await until('the claim', 60_000, () => filesWith('.json').length === 1);
+  await waitUntil(() => filesWith('.json').length === 1, 'the claim');
   const snapshot = await kafka.snapshot();
   for (const count of [1, 2]) {
     const before = claim();
     for (const value of 'ab') await kafka.produce('orders', { value });
-    await until('an upload', 60_000, () => filesWith('.rsm-manifest').length === count);
-    await until('a new token', 60_000, () => claim() !== before);
+    await waitUntil(() => filesWith('.rsm-manifest').length === count, 'an upload');
+    await waitUntil(() => claim() !== before, 'a new token');
     expect((await kafka.records('orders')).map(({ value }) => value)).toEqual([...'ab']);
     await kafka.restore(snapshot);
   }
 });
 
 it('startup fails on a store that cannot be used, and on a recording', async () => {
-  const file = join(newDirectory(), 'file');
+  const file = join(temporaryDirectory(), 'file');
   writeFileSync(file, '');
   await expect(startTestBroker({ config: configOf(file) })).rejects.toThrow(
     `cannot use the remote tier: ${file} is not a directory`,
@@ -121,7 +115,7 @@ it('a tier fault needs tiered storage', async () => {
 });
 
 it('a key cannot leave the directory of the store', async () => {
-  const directory = newDirectory();
+  const directory = temporaryDirectory();
   writeFileSync(join(directory, 'outside.log'), '');
   const backend = new DirectoryBackend(join(directory, 'tier'), true, new AbortController().signal);
   await backend.check();

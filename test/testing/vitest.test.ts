@@ -1,6 +1,5 @@
 /** Tests `odradek/vitest`: its fixtures, the broker that test files share, and the report of a failed test. */
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, test as base, beforeAll, describe, expect, expectTypeOf, it, vi } from 'vitest';
 import { Client } from '../../src/client/client.ts';
@@ -10,6 +9,7 @@ import { openRecording } from '../../src/testing/library/recording.ts';
 import { openShared, type SharedAddress } from '../../src/testing/library/shared-broker.ts';
 import { ownBroker, ownTopics, type TestBroker } from '../../src/testing/vitest/index.ts';
 import { setup, sharedBroker } from '../../src/testing/vitest/setup.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const test = base.extend({
   kafka: ownBroker({ topics: { orders: { records: [{ value: { total: 3 } }] } } }),
@@ -37,7 +37,7 @@ describe('a broker for each test', () => {
 
   it('keeps a recording only when the test has failed', async () => {
     const print = vi.spyOn(console, 'error').mockImplementation(() => {});
-    const record = mkdtempSync(join(tmpdir(), 'odradek-vitest-'));
+    const record = temporaryDirectory();
     for (const state of ['pass', 'fail']) {
       const task = { id: `1_${state}`, name: 'an order, billed', result: { state } };
       await ownBroker({ record })({ task }, async (kafka) =>
@@ -52,12 +52,11 @@ describe('a broker for each test', () => {
     expect(() => recording.run({ ticks: 3 } as object)).toThrow('run has no option ticks');
     expect(() => recording.run({ until: '12:00' as never })).toThrow('or a Date, not 12:00');
     expect(recording.run()).toEqual({ kind: 'end' });
-    rmSync(record, { recursive: true });
   });
 
   it('keeps the recording of each failed attempt', async () => {
     const print = vi.spyOn(console, 'error').mockImplementation(() => {});
-    const record = mkdtempSync(join(tmpdir(), 'odradek-vitest-'));
+    const record = temporaryDirectory();
     // Imitates vitest with `repeats: 2`: the state stays `fail` after the first failure, and errors accumulate.
     const result = { state: 'run', errors: [] as unknown[], retryCount: 0, repeatCount: 0 };
     for (const error of [null, new Error('now and then'), null]) {
@@ -72,7 +71,6 @@ describe('a broker for each test', () => {
     print.mockRestore();
     expect(readdirSync(record)).toEqual(['flaky-1.2']);
     expect(printed).toEqual([expect.stringContaining('odradek replay')]);
-    rmSync(record, { recursive: true });
   });
 
   it('the broker fixture can also be scoped to a file, without a test context', async () => {

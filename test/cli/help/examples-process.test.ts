@@ -1,19 +1,19 @@
 /** Runs every example of `--help` in a shell. Only addresses are changed, so that each server gets a free port. */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { EXAMPLES } from '../../../src/cli/help/examples.ts';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { buildProgram, killAll, Program } from '../program-process.ts';
 
 const TIMEOUT_MS = 300_000;
-const cwd = mkdtempSync(join(tmpdir(), 'odradek-'));
+const cwd = temporaryDirectory();
 const launcher = fileURLToPath(new URL('../../../bin/odradek.js', import.meta.url));
 const env: NodeJS.ProcessEnv = {
   PATH: `${join(cwd, 'bin')}:${process.env['PATH']}`,
@@ -129,7 +129,6 @@ afterAll(async () => {
   await shell('odradek stop').catch(() => {});
   await killAll();
   npmRegistry.close();
-  rmSync(cwd, { recursive: true });
 }, TIMEOUT_MS);
 
 // The examples share their brokers and depend on their order, so they are one test.

@@ -1,13 +1,12 @@
 /** `odradek install`, against a registry on this machine that serves the output of `npm pack`. */
 import { execFile, execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { LIBRARY_LOCK } from '../../../src/install/generated/library-lock.ts';
 import { installPackages } from '../../../src/install/install-packages.ts';
 import { loadNpmOptions } from '../../../src/install/npm-config.ts';
@@ -17,10 +16,10 @@ import {
   loadOptionalPackage,
   TESTED_VERSIONS,
 } from '../../../src/platform/optional-package.ts';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { FILES, isolatedEnvironment, packLibrary } from './test-library.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'odradek-'));
-afterAll(() => rmSync(root, { recursive: true }));
+const root = temporaryDirectory();
 const { tarball: TARBALL, locked: LOCKED } = packLibrary(join(root, 'source'));
 
 /** Starts a registry that the user's `.npmrc` names. `HOST` in `npmrc` is its address. */
@@ -32,7 +31,7 @@ async function setUp(respond: RequestListener, npmrc = '') {
   }).listen(0, '127.0.0.1');
   onTestFinished(() => void server.close().closeAllConnections());
   await once(server, 'listening');
-  const home = mkdtempSync(join(root, 'home-'));
+  const home = temporaryDirectory('home');
   const host = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   // Without a package.json, npm would look for the project, and its .npmrc, in the folders above.
   writeFileSync(join(home, 'package.json'), '{}');

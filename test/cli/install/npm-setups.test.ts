@@ -4,27 +4,19 @@
  */
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
-import {
-  chmodSync,
-  existsSync,
-  mkdtempSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  symlinkSync,
-} from 'node:fs';
+import { chmodSync, existsSync, readFileSync, realpathSync, symlinkSync } from 'node:fs';
 import { createServer, get, type IncomingMessage, type RequestListener } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import type { AddressInfo, Server } from 'node:net';
-import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { TLSSocket } from 'node:tls';
 import { promisify } from 'node:util';
-import { afterAll, expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { installPackages } from '../../../src/install/install-packages.ts';
 import { loadNpmOptions } from '../../../src/install/npm-config.ts';
 import { PackageRegistry } from '../../../src/install/package-registry.ts';
 import { findProgram } from '../../support/run.js';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { isolatedEnvironment, packLibrary, writeFiles } from './test-library.ts';
 
 /** In its texts, `<HOST>` is the registry's address, `<PROXY>` the proxy's, and `<HOME>` the directory of `files`. */
@@ -50,8 +42,7 @@ type Setup = {
 /** The oldest npm that is known to pass every set-up. */
 const RECENT_NPM = '11.19';
 
-const root = realpathSync(mkdtempSync(join(tmpdir(), 'odradek-')));
-afterAll(() => rmSync(root, { recursive: true }));
+const root = temporaryDirectory();
 const { tarball, locked } = packLibrary(join(root, 'source'));
 const keystores = join(import.meta.dirname, '../../fixtures/keystores');
 const [CA, CERT, KEY] = ['ca', 'chain', 'key-plain'].map((it) => join(keystores, `${it}.pem`));
@@ -176,7 +167,7 @@ async function prepare(setup: Setup) {
   const values: Record<string, string> = {
     HOST: await listen(isSecure ? createSecureServer(tls, serve) : createServer(serve)),
     PROXY: await listen(proxy),
-    HOME: mkdtempSync(join(root, 'home-')),
+    HOME: temporaryDirectory('home'),
   };
   const fill = (text: string) => text.replace(/<([A-Z]+)>/g, (_, name) => values[name]!);
   const fillAll = (texts: object) =>

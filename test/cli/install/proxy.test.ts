@@ -1,17 +1,17 @@
 /** How `odradek install` reaches a registry: npm's proxy and CA settings, with registries and proxies on this machine. */
 import { hash } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer, get, type RequestListener, type Server } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import { type AddressInfo, connect, type Socket } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeEach, expect, it } from 'vitest';
 import { loadNpmOptions } from '../../../src/install/npm-config.ts';
 import { PackageRegistry } from '../../../src/install/package-registry.ts';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { isolatedEnvironment } from './test-library.ts';
 
 const keystores = fileURLToPath(new URL('../../fixtures/keystores', import.meta.url));
@@ -21,7 +21,7 @@ const identity = {
   cert: readFileSync(join(keystores, 'chain.pem')),
   key: readFileSync(join(keystores, 'key-plain.pem')),
 };
-const home = mkdtempSync(join(tmpdir(), 'odradek-'));
+const home = temporaryDirectory();
 writeFileSync(join(home, 'package.json'), '{}');
 const servers: Server[] = [];
 const sockets: Socket[] = [];
@@ -33,7 +33,6 @@ beforeEach(() => {
 afterAll(() => {
   for (const socket of sockets) socket.destroy();
   for (const server of servers) server.close();
-  rmSync(home, { recursive: true });
 });
 
 async function listen(server: Server): Promise<string> {

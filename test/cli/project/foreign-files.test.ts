@@ -5,11 +5,10 @@
 
 import { once } from 'node:events';
 import * as fs from 'node:fs';
-import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { rootCertificates } from 'node:tls';
 import { create as createTar } from 'tar';
-import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
+import { afterEach, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { deleteBeforeStart } from '../../../src/cli/start/fresh-data.ts';
 import { FileOffsetStore } from '../../../src/connect/worker/offsets/file-offset-store.ts';
 import { type StartBrokerOptions, startBroker } from '../../../src/index.ts';
@@ -21,7 +20,8 @@ import { openSecurity } from '../../../src/start/security/security.ts';
 import { StateDirectory } from '../../../src/streams/runtime/state-directory.ts';
 import { startTestBroker, startTestCluster } from '../../../src/testing/index.ts';
 import { recordingPath, removeRecording } from '../../../src/testing/vitest/test-recording.ts';
-import { until } from '../../support/until.js';
+import { waitUntil } from '../../support/progress.ts';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { buildProgram, killAll, Program } from '../program-process.ts';
 import { runCommand } from '../run-command.ts';
 import { ForeignTree, moveAndLink, pathsBelow } from './foreign-tree.ts';
@@ -36,7 +36,7 @@ const FRESH_STACK = 'start --compose --fresh --yes';
 const NOT_FOLLOWED = 'is a symbolic link';
 
 const origin = process.cwd();
-const template = fs.mkdtempSync(join(tmpdir(), 'odradek-'));
+const template = temporaryDirectory();
 let tree: ForeignTree;
 
 beforeAll(async () => {
@@ -45,7 +45,6 @@ beforeAll(async () => {
   for (const value of ['a', 'b'])
     await runCommand(['produce', 'orders', value, '-b', broker.bootstrapServers]);
 });
-afterAll(() => fs.rmSync(template, { recursive: true }));
 beforeEach(() => {
   tree = new ForeignTree();
   process.chdir(tree.project);
@@ -282,7 +281,7 @@ const DELETION: Row[] = [
       const config = { 'log.segment.delete.delay.ms': '0' };
       await using _ = await startBroker({ port: 0, dataDir: DATA, config });
       const isDeleted = (name: string): boolean => name.endsWith('-delete');
-      await until('the removal', 60_000, () => !fs.readdirSync(DATA).some(isDeleted));
+      await waitUntil(() => !fs.readdirSync(DATA).some(isDeleted), 'the removal');
     },
   })),
   {

@@ -1,9 +1,9 @@
 /** A temporary project with files and links that are not Odradek's, beside a directory that nothing may change. */
 
 import * as fs from 'node:fs';
-import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { expect } from 'vitest';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 
 /** Returns the paths of the files, links and directories below a directory. It follows no link. */
 export function pathsBelow(directory: string): string[] {
@@ -22,7 +22,7 @@ function contentOf(path: string): string {
 
 /** Relative paths are relative to `project`. */
 export class ForeignTree {
-  readonly top: string = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'o-')));
+  readonly top: string = temporaryDirectory();
   readonly project: string = join(this.top, 'shop');
   private readonly outside = join(this.top, 'outside');
   private readonly kept: Set<string> = new Set();

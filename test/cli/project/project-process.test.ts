@@ -1,24 +1,16 @@
 /** A day's commands in a project's folders. Each test has its own temporary directory, and so its own brokers. */
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { get } from 'node:http';
 import { type AddressInfo, createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { startBroker } from '../../../src/index.ts';
 import { findFreePorts } from '../../../src/platform/net/free-ports.ts';
 import { TcpClient } from '../../support/tcp-client.ts';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { buildProgram, killAll, Program } from '../program-process.ts';
 
 const pathOf = (relative: string) => fileURLToPath(new URL(relative, import.meta.url));
@@ -65,7 +57,7 @@ async function takePort(): Promise<number> {
 
 beforeAll(buildProgram);
 beforeEach(async () => {
-  temporary = realpathSync(mkdtempSync(join(tmpdir(), 'o-')));
+  temporary = temporaryDirectory();
   root = join(temporary, 'shop');
   subfolder = join(root, 'src');
   for (const it of [subfolder, join(root, '.git')]) mkdirSync(it, { recursive: true });
@@ -75,7 +67,6 @@ beforeEach(async () => {
 afterEach(async () => {
   await killAll();
   await odradek('stop --all');
-  rmSync(temporary, { recursive: true });
 });
 
 it('--detach prints the warnings of the startup, and logs shows them after the shutdown', async () => {

@@ -1,16 +1,7 @@
 /** The rules behind a project's broker, without its processes. */
-import {
-  cpSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  realpathSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import { problemsIn } from '../../../src/cli/start/log-lines.ts';
 import { startBroker } from '../../../src/index.ts';
 import { deleteLogDirs } from '../../../src/start/delete-data.ts';
@@ -22,12 +13,12 @@ import {
 import { nodeProperties } from '../../../src/start/node-properties.ts';
 import { projectDirectories } from '../../../src/start/project/project-directories.ts';
 import { TcpClient } from '../../support/tcp-client.ts';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 
 let top = '';
 beforeEach(() => {
-  top = realpathSync(mkdtempSync(join(tmpdir(), 'o-')));
+  top = temporaryDirectory();
 });
-afterEach(() => rmSync(top, { recursive: true }));
 
 function write(...paths: string[]): void {
   for (const path of paths.map((it) => join(top, it))) {

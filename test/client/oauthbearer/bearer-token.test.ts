@@ -1,11 +1,10 @@
 /** OAUTHBEARER authentication, with each token source that a Java client's properties can configure. */
 
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -14,11 +13,12 @@ import { type Broker, startBroker } from '../../../src/index.ts';
 import { configDefinitions } from '../../../src/protocol/config/config-definitions.ts';
 import { bearerClient } from '../../../src/protocol/sasl/sasl-client.ts';
 import { mockServer } from '../../connect/connectors/sinks/sink-harness.ts';
-import { until } from '../../support/until.js';
+import { waitUntil } from '../../support/progress.ts';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 
 const MODULE = 'org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required';
 const URL_KEY = 'sasl.oauthbearer.token.endpoint.url';
-const directory = mkdtempSync(join(tmpdir(), 'odradek-tokens-'));
+const directory = temporaryDirectory();
 const asked: string[] = [];
 let token = '';
 const issuer = createServer(async (request, response) => {
@@ -45,7 +45,6 @@ beforeAll(async () => {
 afterAll(async () => {
   await broker.stop();
   issuer.close();
-  rmSync(directory, { recursive: true });
 });
 
 function newClient(options: string, more: Readonly<Record<string, string>>): Client {
@@ -160,7 +159,7 @@ it('closing a client ends its wait for a token, but not that of another client',
   const settings = { ...issuer.settings, 'sasl.login.read.timeout.ms': '0' };
   const [first, second] = [newClient('', settings), newClient('', settings)];
   const results = [first, second].map((it) => it.fetchMetadata([]).catch(String));
-  await until('the request', 60_000, () => issuer.requests === 1);
+  await waitUntil(() => issuer.requests === 1, 'the request');
   await first.close('first');
   await second.close('second');
   expect(await Promise.all(results)).toEqual(['KafkaError: first', 'KafkaError: second']);

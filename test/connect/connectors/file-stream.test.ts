@@ -3,16 +3,13 @@ import {
   appendFileSync,
   closeSync,
   constants,
-  mkdtempSync,
   openSync,
   readFileSync,
   readSync,
   renameSync,
-  rmSync,
   writeFileSync,
 } from 'node:fs';
 import { stat } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
@@ -22,6 +19,7 @@ import {
   LineSplitter,
 } from '../../../src/connect/connectors/file/line-splitter.ts';
 import { expectToReach, unlessFailed } from '../../support/progress.ts';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 import {
   broker,
   connectorOf,
@@ -47,12 +45,6 @@ function split(bytes: Buffer, position: number, chunkSize: () => number): Line[]
     for (let line = splitter.next(); line !== null; line = splitter.next()) lines.push(line);
   }
   return lines;
-}
-
-function temporaryDirectory(): string {
-  const directory = mkdtempSync(join(tmpdir(), 'odradek-file-stream-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
-  return directory;
 }
 
 describe('the line splitter', () => {

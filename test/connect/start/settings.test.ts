@@ -1,13 +1,12 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { readWorkerArguments } from '../../../src/cli/connect/worker-arguments.ts';
 import { readConnectorFiles } from '../../../src/connect/start/connector-files.ts';
 import { containerRole, debeziumVariables } from '../../../src/containers/image/container-role.ts';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 
-const directory = mkdtempSync(join(tmpdir(), 'odradek-connect-settings-'));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = temporaryDirectory();
 
 function file(name: string, contents: string | Buffer): string {
   writeFileSync(join(directory, name), contents);

@@ -1,16 +1,16 @@
 /** Health checks list the plug-ins, so a listing must work while the Java host's jars cannot be downloaded. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { JavaPlugins } from '../../../src/connect/java/java-plugins.ts';
 import { prepareHost } from '../../../src/connect/java/prepare-host.ts';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 
 vi.mock('../../../src/connect/java/prepare-host.ts', () => ({ prepareHost: vi.fn() }));
 
 /** Returns plug-ins whose `plugin.path` has one file, and whose download ends only when it fails. */
 function withStalledDownload(fileName: string) {
-  const directory = mkdtempSync(join(tmpdir(), 'odradek-'));
+  const directory = temporaryDirectory();
   mkdirSync(join(directory, 'acme', 'lib'), { recursive: true });
   writeFileSync(join(directory, 'acme', 'lib', fileName), '');
   const download = { fail: (): void => {} };
@@ -28,7 +28,6 @@ function withStalledDownload(fileName: string) {
   onTestFinished(async () => {
     download.fail();
     await plugins.close();
-    rmSync(directory, { recursive: true });
   });
   return { plugins, download, warnings: () => logger.warn.mock.calls.join('\n') };
 }

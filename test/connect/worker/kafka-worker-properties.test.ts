@@ -1,9 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { readKafkaWorkerSettings } from '../../../src/cli/connect/kafka-worker-properties.ts';
 import { FileOffsetStore } from '../../../src/connect/worker/offsets/file-offset-store.ts';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 
 const read = (args: object, variables = {}) =>
   readKafkaWorkerSettings(
@@ -46,8 +47,7 @@ it("--tls-ca replaces the whole trust store of Kafka's worker", () => {
 });
 
 it("Kafka's worker gets its own offsets file, but not that of Odradek's worker", async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'odradek-offsets-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryDirectory();
   const path = join(directory, 'offsets');
   const readWithFile = () => read({}, { CONNECT_OFFSET_STORAGE_FILE_FILENAME: path });
   await FileOffsetStore.open(path);

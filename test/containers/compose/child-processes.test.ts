@@ -1,12 +1,13 @@
 import { execFile } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { beforeAll, expect, it, onTestFinished } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { runtimeVariables } from '../../../src/containers/runtime-variables.ts';
 import { buildProgram } from '../../cli/program-process.ts';
 import { checkSeededStack } from '../../support/seeded-stack.js';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 
 const LAUNCHER = join(import.meta.dirname, '../../../bin/odradek.js');
 
@@ -18,8 +19,7 @@ it.each([
 ])(
   "a stack's tools run although %s has a relative path",
   async (_, options, variables) => {
-    const cwd = mkdtempSync(join(tmpdir(), 'o-'));
-    onTestFinished(() => rmSync(cwd, { recursive: true }));
+    const cwd = temporaryDirectory();
     writeFileSync(join(cwd, '.env'), 'SHOP=1\n');
     mkdirSync(join(cwd, 't'));
     const env = { ...process.env, ...variables };

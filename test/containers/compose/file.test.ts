@@ -1,18 +1,17 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: the strings are Compose files.
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { type ProjectChoice, readProject } from '../../../src/containers/compose/file/project.ts';
 import { planServices } from '../../../src/containers/compose/roles.ts';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { composeFields, ourFields } from './compared-fields.ts';
 
 const fixture = fileURLToPath(new URL('../../fixtures/compose/project', import.meta.url));
 /** The output of `FROM_SHELL=shell docker compose config --format json` (Compose 5.5.1), with relative paths. */
 const expected = composeFields(readFileSync(join(fixture, '../config.json'), 'utf8'), fixture);
-const temporary = mkdtempSync(join(tmpdir(), 'odradek-test-'));
-afterAll(() => rmSync(temporary, { recursive: true }));
+const temporary = temporaryDirectory();
 
 function read(directory: string, choice: Partial<ProjectChoice> = {}) {
   return readProject({
@@ -68,7 +67,7 @@ it.each([
 
 /** Writes a new directory with these files, and returns its path. */
 function directoryWith(files: { readonly [name: string]: string }): string {
-  const directory = mkdtempSync(join(temporary, 'project-'));
+  const directory = temporaryDirectory('project');
   for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text);
   return directory;
 }

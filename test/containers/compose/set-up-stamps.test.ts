@@ -2,21 +2,19 @@ import {
   cpSync,
   existsSync,
   mkdirSync,
-  mkdtempSync,
   readFileSync,
   renameSync,
-  rmSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { CompletedSetUps } from '../../../src/containers/compose/completed-set-ups.ts';
 import { readProject } from '../../../src/containers/compose/file/project.ts';
 import type { ComposeService } from '../../../src/containers/compose/file/service.ts';
 import { planServices } from '../../../src/containers/compose/roles.ts';
 import { SetUpStamps } from '../../../src/containers/compose/set-up-stamps.ts';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 
 const PARCELS = {
   cluster: 'kafka',
@@ -25,12 +23,6 @@ const PARCELS = {
   replicationFactor: 1,
   config: {},
 };
-
-function newDirectory(): string {
-  const directory = mkdtempSync(join(tmpdir(), 'odradek-test-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
-  return directory;
-}
 
 function load(stamps: SetUpStamps, service: ComposeService) {
   const warnings: string[] = [];
@@ -44,7 +36,7 @@ function load(stamps: SetUpStamps, service: ComposeService) {
 
 /** A project with a formatted broker, and a path outside its data directory. */
 function newProject() {
-  const directory = newDirectory();
+  const directory = temporaryDirectory();
   const file = join(directory, 'compose.yaml');
   writeFileSync(
     file,
@@ -148,7 +140,7 @@ it.each([
   ['init', ['/init/seed.sh', '/init/parcels.txt']],
   ['kafka', []],
 ])("652c000's stamp of %s is valid, and today's has the same bytes", (name, readPaths) => {
-  const directory = newDirectory();
+  const directory = temporaryDirectory();
   cpSync(join(import.meta.dirname, '../../fixtures/compose/652c000'), directory, {
     recursive: true,
   });

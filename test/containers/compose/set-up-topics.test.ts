@@ -1,24 +1,22 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Admin, ConfigResourceTypes, Kafka, type KafkaConfig, logLevel } from 'kafkajs';
-import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
+import { afterEach, beforeAll, expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { findFreePorts } from '../../../src/platform/net/free-ports.ts';
 import { buildProgram, killAll, Program } from '../../cli/program-process.ts';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { untilSucceeds } from '../../support/until.js';
 
 const TIMEOUT_MS = 120_000;
 const DYNAMIC_TOPIC_CONFIG = 1;
 const TOPICS = 'kafka-topics --bootstrap-server kafka:29092';
-const temporary = mkdtempSync(join(tmpdir(), 'odradek-test-'));
 const [port = 0, secondPort = 0, otherPort = 0] = await findFreePorts('localhost', 3);
 const image = 'confluentinc/cp-kafka:7.6.0';
 const zookeeper = { image: 'zookeeper:3.8' };
 
 beforeAll(buildProgram);
 afterEach(killAll);
-afterAll(() => rmSync(temporary, { recursive: true }));
 
 function broker(name: string, hostPort: number, environment: object = {}): object {
   return {
@@ -40,7 +38,7 @@ function script(...lines: string[]): object {
 
 /** Returns a function that starts the services on the same data each time. */
 function newProject() {
-  const cwd = mkdtempSync(join(temporary, 'project-'));
+  const cwd = temporaryDirectory('project');
   const start = (services: object, ...options: string[]): Program => {
     writeFileSync(join(cwd, 'compose.yaml'), stringify({ services: { zookeeper, ...services } }));
     return new Program(['start', '--compose', '--data-dir', 'data', ...options], { cwd });

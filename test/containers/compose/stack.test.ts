@@ -1,24 +1,15 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: the strings are Compose files.
 import { once } from 'node:events';
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { Kafka, logLevel } from 'kafkajs';
-import { afterAll, afterEach, beforeAll, expect, it, onTestFailed } from 'vitest';
+import { afterEach, beforeAll, expect, it, onTestFailed } from 'vitest';
 import { stringify } from 'yaml';
 import { findFreePorts } from '../../../src/platform/net/free-ports.ts';
 import { buildProgram, killAll, Program } from '../../cli/program-process.ts';
 import { accepts } from '../../support/accepts.js';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 
-const temporary = mkdtempSync(join(tmpdir(), 'odradek-test-'));
 const [port, registryPort, uiPort] = await findFreePorts('localhost', 3);
 const image = 'confluentinc/cp-kafka:7.6.0';
 const SERVER = '--bootstrap-server kafka:29092';
@@ -43,10 +34,9 @@ const ui = { image: 'provectuslabs/kafka-ui', ports: [`${uiPort}:8080`] };
 
 beforeAll(buildProgram);
 afterEach(killAll);
-afterAll(() => rmSync(temporary, { recursive: true }));
 
 function project(services: object, files: Record<string, string> = {}): string {
-  const directory = mkdtempSync(join(temporary, 'project-'));
+  const directory = temporaryDirectory('project');
   const zookeeper = { image: 'zookeeper:3.8' };
   const all = {
     ...files,

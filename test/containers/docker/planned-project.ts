@@ -1,14 +1,13 @@
 // Plans a project as `odradek compose` does, and merges the generated file into it.
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { onTestFinished } from 'vitest';
 import { TOOL_SYNTAX } from '../../../src/cli/rpk/tool-syntax.ts';
 import { type ComposeProject, readProject } from '../../../src/containers/compose/file/project.ts';
 import type { ComposeService } from '../../../src/containers/compose/file/service.ts';
 import { imagePrograms } from '../../../src/containers/docker/image-sources.ts';
 import { overrideFileText } from '../../../src/containers/docker/override-file.ts';
 import { planProject, type ServicePlan } from '../../../src/containers/docker/project-plan.ts';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 
 type Files = { readonly [path: string]: string };
 
@@ -42,8 +41,7 @@ export function plan(
   files: Files = {},
   kept: readonly string[] = [],
 ): PlannedProject {
-  const directory = mkdtempSync(join(tmpdir(), 'odradek-test-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryDirectory();
   for (const [path, text] of Object.entries({
     ...files,
     'compose.yaml': JSON.stringify({ services }),

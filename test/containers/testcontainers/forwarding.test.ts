@@ -1,19 +1,18 @@
 /** Tests what reaches the daemon, with a server that records it. The image suite has a case with a real daemon. */
 
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { connect } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { buildProgram } from '../../cli/program-process.ts';
 import { accepts } from '../../support/accepts.js';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { DockerRun, IMAGE } from './docker-client.ts';
 import { clientOf, produce, REGISTRY, STORE, SuiteNetwork } from './suite-network.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'odradek-test-'));
+const directory = temporaryDirectory();
 const daemonPath = join(directory, 'daemon.sock');
 let seen: { route: string; body: string }[] = [];
 let credentials: unknown;
@@ -49,7 +48,6 @@ beforeEach(() => {
 afterAll(async () => {
   await run.end();
   daemon.close();
-  rmSync(directory, { recursive: true });
 });
 
 it('another image goes to the daemon unchanged, and Kafka does not', async () => {

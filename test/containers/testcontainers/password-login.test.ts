@@ -1,13 +1,13 @@
 /** A schema registry and a REST proxy with Basic authentication, whose JAAS file and password file the suite copies in. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { buildProgram } from '../../cli/program-process.ts';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { DockerRun } from './docker-client.ts';
 import { STORE, type Started, SuiteNetwork } from './suite-network.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'odradek-test-'));
+const directory = temporaryDirectory();
 const hostFile = join(directory, 'users');
 const jaas = (file: string, module = 'PropertyFileLoginModule'): string =>
   `Callers { org.eclipse.jetty.jaas.spi.${module} required file="${file}"; };`;
@@ -36,10 +36,7 @@ beforeAll(async () => {
   network = new SuiteNetwork(run);
   await network.kafka('kafka');
 });
-afterAll(async () => {
-  await run.end();
-  rmSync(directory, { recursive: true });
-});
+afterAll(() => run.end());
 
 async function statusOf({ port }: Started, path: string, login = ''): Promise<number> {
   const headers = login ? { authorization: `Basic ${btoa(login)}` } : {};

@@ -1,12 +1,12 @@
 import { createHash } from 'node:crypto';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { KAFKA_TOOL_NAMES, loadKafkaTool } from '../../../src/cli/kafka-tools/tools.ts';
 import { findImage } from '../../../src/containers/image/images.ts';
 import { daemonUrls } from '../../../src/containers/testcontainers/daemon.ts';
 import { KAFKA_RELEASE } from '../../../src/protocol/generated/kafka-version.ts';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 
 it.each([
   ['confluentinc/cp-kafka:7.5.0', '3.5'],
@@ -26,8 +26,7 @@ it.each([
 });
 
 it("DOCKER_HOST excludes every other daemon, and Docker's context precedes the default sockets", () => {
-  const home = mkdtempSync(join(tmpdir(), 'odradek-test-'));
-  onTestFinished(() => rmSync(home, { recursive: true }));
+  const home = temporaryDirectory();
   const meta = join(home, '.docker/contexts/meta', createHash('sha256').update('vm').digest('hex'));
   mkdirSync(meta, { recursive: true });
   writeFileSync(join(meta, 'meta.json'), '{"Endpoints":{"docker":{"Host":"unix://vm"}}}');

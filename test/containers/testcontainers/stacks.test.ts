@@ -1,17 +1,17 @@
 /** One case for each shape of a stack, without a daemon. KafkaJS and fetch are the suite's clients. */
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { buildProgram, killAll } from '../../cli/program-process.ts';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { DockerRun } from './docker-client.ts';
 import { clientOf, http, produce, STORE, type Started, SuiteNetwork } from './suite-network.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'odradek-test-'));
+const directory = temporaryDirectory();
 const noDaemon = join(directory, 'none.sock');
 const keyFile = (name: string): string =>
   fileURLToPath(new URL(`../../fixtures/keystores/${name}`, import.meta.url));
@@ -31,7 +31,6 @@ beforeAll(async () => {
 afterAll(async () => {
   await run.end();
   await killAll();
-  rmSync(directory, { recursive: true });
 });
 
 async function remove(...containers: Started[]): Promise<void> {

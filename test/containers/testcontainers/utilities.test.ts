@@ -1,16 +1,16 @@
 /** The stacks that make their own certificates, or use kcat or socat, and Redpanda. There is no daemon. */
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { get } from 'node:https';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { newLocalCertificate } from '../../../src/platform/tls/local-certificate.ts';
 import { buildProgram } from '../../cli/program-process.ts';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { DockerRun } from './docker-client.ts';
 import { clientOf, http, produce, type Started, SuiteNetwork } from './suite-network.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'odradek-test-'));
+const directory = temporaryDirectory();
 const fixture = (name: string): string =>
   readFileSync(new URL(`../../fixtures/containers/${name}`, import.meta.url), 'utf8');
 const STARTED = /Kafka Server started|started Redpanda/;
@@ -21,10 +21,7 @@ beforeAll(async () => {
   buildProgram();
   run = await DockerRun.start(join(directory, 'none.sock'));
 });
-afterAll(async () => {
-  await run.end();
-  rmSync(directory, { recursive: true });
-});
+afterAll(() => run.end());
 
 function on({ name }: SuiteNetwork): object {
   return { NetworkingConfig: { EndpointsConfig: { [name]: {} } } };

@@ -1,13 +1,13 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { buildProgram, killAll } from '../../cli/program-process.ts';
 import { accepts } from '../../support/accepts.js';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { DockerRun, IMAGE } from './docker-client.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'odradek-test-'));
+const directory = temporaryDirectory();
 const noDaemon = join(directory, 'none.sock');
 const hostFile = join(directory, 'host.properties');
 const SERVER = '--bootstrap-server localhost:9092';
@@ -23,7 +23,6 @@ beforeAll(async () => {
 afterAll(async () => {
   await run.end();
   await killAll();
-  rmSync(directory, { recursive: true });
 });
 
 describe('a replaced container', () => {

@@ -2,13 +2,13 @@
  * Apache Kafka takes a kernel lock on `.lock`, which Node cannot do, so these tests fake `/proc/locks`.
  * test/suites/clients/handover.js tests against the real Kafka.
  */
-import { existsSync, mkdtempSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { HaltError } from '../../../src/base/halt.ts';
 import { checkNotInUse, lockDirectories } from '../../../src/platform/files/directory-lock.ts';
 import { localHostIdentity } from '../../../src/platform/files/lock-file.ts';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 
 const machine = vi.hoisted(() => ({ locks: '', waitCount: 0, sleptMs: 0 }));
 
@@ -38,11 +38,8 @@ let directory = '';
 let path = '';
 beforeEach(() => {
   Object.assign(machine, { locks: '', waitCount: 0, sleptMs: 0 });
-  directory = mkdtempSync(join(tmpdir(), 'odradek-lock-'));
+  directory = temporaryDirectory();
   path = join(directory, '.lock');
-});
-afterEach(() => {
-  rmSync(directory, { recursive: true, force: true });
 });
 
 function startKafka(): void {

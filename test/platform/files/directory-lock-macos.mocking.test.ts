@@ -1,10 +1,10 @@
 /** The directory lock on a system that has `ps` but no /proc. */
 import { spawn } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { checkNotInUse, lockDirectories } from '../../../src/platform/files/directory-lock.ts';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 
 vi.mock('node:fs', async (importOriginal) => {
   const fs = await importOriginal<typeof import('node:fs')>();
@@ -19,12 +19,11 @@ vi.mock('node:fs', async (importOriginal) => {
 
 /** Creates a directory whose lock names a new, suspended process. */
 async function lockForSuspendedProcess() {
-  const directory = mkdtempSync(join(tmpdir(), 'odradek-lock-'));
+  const directory = temporaryDirectory();
   const path = join(directory, '.lock');
   const other = spawn(process.execPath, ['-e', 'process.stdin.resume()']);
   onTestFinished(() => {
     other.kill('SIGKILL');
-    rmSync(directory, { recursive: true });
   });
   other.kill('SIGSTOP');
   const locks = await lockDirectories([directory]);

@@ -1,9 +1,9 @@
 /** The directory lock where there is neither /dev/fd nor /proc, and where open files cannot be renamed. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { beforeEach, expect, it, vi } from 'vitest';
 import { lockDirectories } from '../../../src/platform/files/directory-lock.ts';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 
 const refusals = vi.hoisted(() => ({ left: 0 }));
 
@@ -25,10 +25,7 @@ vi.mock('node:fs', async (importOriginal) => {
 
 let directory = '';
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'odradek-lock-'));
-});
-afterEach(() => {
-  rmSync(directory, { recursive: true, force: true });
+  directory = temporaryDirectory();
 });
 
 it('a directory lock is denied to another thread, which has its own copy of the module', async () => {

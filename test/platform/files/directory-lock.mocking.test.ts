@@ -5,7 +5,6 @@ import {
   closeSync,
   copyFileSync,
   fstatSync,
-  mkdtempSync,
   openSync,
   readdirSync,
   readFileSync,
@@ -14,10 +13,9 @@ import {
   writeFileSync,
   writeSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { HaltError } from '../../../src/base/halt.ts';
 import {
   checkNotInUse,
@@ -26,15 +24,13 @@ import {
 } from '../../../src/platform/files/directory-lock.ts';
 import { localHostIdentity, processStartTime } from '../../../src/platform/files/lock-file.ts';
 import { makeDirectories } from '../../../src/platform/files/make-directories.ts';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 
 let directory = '';
 let path = '';
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'odradek-lock-'));
+  directory = temporaryDirectory();
   path = join(directory, '.lock');
-});
-afterEach(() => {
-  rmSync(directory, { recursive: true, force: true });
 });
 
 async function expectFree(): Promise<void> {

@@ -1,9 +1,7 @@
 /** Issues tickets and writes files as a KDC and its tools do, with any content that a test needs. */
 import { createHash, randomBytes } from 'node:crypto';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { onTestFinished } from 'vitest';
 import * as asn1 from '../../../src/platform/kerberos/protocol/asn1.ts';
 import {
   type Credential,
@@ -15,6 +13,7 @@ import {
   type Principal,
   parsePrincipal,
 } from '../../../src/platform/kerberos/protocol/principal.ts';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 
 export const REALM = 'ODRADEK.TEST';
 export const HOUR_MS = 3_600_000;
@@ -115,10 +114,9 @@ export function keytabBytes(...entries: readonly KeytabEntry[]): Buffer {
   return Buffer.concat([Buffer.of(5, 2), ...encoded]);
 }
 
-/** Returns a function that writes a file into a directory that is removed after the test, and returns its path. */
+/** Returns a function that writes a file into a temporary directory, and returns its path. */
 export function fileWriter(): (name: string, content: string | Buffer) => string {
-  const directory = mkdtempSync(join(tmpdir(), 'odradek-kerberos-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryDirectory();
   return (name, content) => {
     writeFileSync(join(directory, name), content);
     return join(directory, name);

@@ -8,7 +8,7 @@ import { REGISTRY_CLIENT_ID } from '../../../src/protocol/client-kind.ts';
 import type { Fault } from '../../../src/testing/faults/types.ts';
 import { BrokerHost, type HostedLaunch } from '../../../src/testing/host/broker-host.ts';
 import { buildProgram, killAll, Program } from '../../cli/program-process.ts';
-import { until } from '../../support/until.js';
+import { waitUntil } from '../../support/progress.ts';
 
 const SERVERS = 'SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS';
 const TIMEOUT = 'SCHEMA_REGISTRY_KAFKASTORE_INIT_TIMEOUT_MS';
@@ -55,7 +55,7 @@ function asCommand(...args: string[]): Start {
     };
     const program = new Program(args, { env: { ...process.env, ...own, ...variables } });
     const isServing = (): boolean => program.output.includes('schema registry on http');
-    await until('the registry', 120_000, () => isServing() || program.child.exitCode !== null);
+    await waitUntil(() => isServing() || program.child.exitCode !== null, 'the registry');
     if (isServing()) expect(program.output).toContain('waiting for the brokers');
     return isServing();
   };

@@ -1,16 +1,15 @@
 /** Tests the settings of Confluent's Schema Registry and REST Proxy, as they appear in Compose and properties files. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { containerRole } from '../../../src/containers/image/container-role.ts';
 import { newLocalCertificate } from '../../../src/platform/tls/local-certificate.ts';
 import { readStandaloneRest } from '../../../src/rest/start/rest-properties.ts';
 import { readStandaloneRegistry } from '../../../src/schema-registry/start/registry-properties.ts';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 
 function writeTemporary(text: string): string {
-  const directory = mkdtempSync(join(tmpdir(), 'odradek-properties-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryDirectory();
   writeFileSync(join(directory, 'file'), text);
   return join(directory, 'file');
 }

@@ -1,9 +1,6 @@
 /** A busy broker reads a client's last write, its close and the request for the audit in one turn of the event loop. */
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
 import { TestingClient } from '../../../src/testing/api/testing-client.ts';
@@ -11,6 +8,7 @@ import { batchOf, PRODUCE_BY_NAME, produceRequest } from '../../simulator/topics
 import { createTopicOverTcp } from '../../support/create-topic.ts';
 import { POSTPONED_RETENTION } from '../../support/retention.ts';
 import { TcpClient } from '../../support/tcp-client.ts';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { brokerWithApi } from '../launch-with-api.ts';
 
 it.each([
@@ -18,9 +16,9 @@ it.each([
   ['after an fsync', { 'log.flush.interval.messages': '1' }],
 ])('the audit has the missing flush if the broker acknowledges %s', async (_, configs) => {
   const overrides = new Map<string, string>(Object.entries({ ...POSTPONED_RETENTION, ...configs }));
-  const dataDir = mkdtempSync(join(tmpdir(), 'odradek-audit-'));
+  const dataDir = temporaryDirectory();
   const broker = await brokerWithApi({ overrides, memory: false, dataDir });
-  onTestFinished(() => broker.stop().then(() => rmSync(dataDir, { recursive: true })));
+  onTestFinished(() => broker.stop());
   const job = await TcpClient.open(broker.listeners[0]!.port, '127.0.0.1', 'job');
   await createTopicOverTcp(job, 'orders');
   const write = () =>

@@ -1,7 +1,7 @@
 /** How the audit follows group members and their commits on the wire. */
 import { expect, it } from 'vitest';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
-import { until } from '../../support/until.js';
+import { waitUntil } from '../../support/progress.ts';
 import { found, RawClient, startKafka, TOPIC } from './raw-clients.ts';
 
 const groupId = 'billing';
@@ -24,14 +24,14 @@ async function join({ tcp }: RawClient) {
     subscribedTopicNames: [TOPIC],
     topicPartitions: [],
   };
-  await until('an assignment', 60_000, async () => {
+  await waitUntil(async () => {
     const { memberEpoch, assignment } = await tcp.request('ConsumerGroupHeartbeat', 1, {
       ...member,
       ...subscription,
     });
     member.memberEpoch = memberEpoch;
     return assignment?.topicPartitions.length;
-  });
+  }, 'an assignment');
   return member;
 }
 

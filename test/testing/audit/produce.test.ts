@@ -1,6 +1,3 @@
-/** The audit's rules for producers. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { findStuck } from '../../../src/cli/why/why.ts';
@@ -9,6 +6,7 @@ import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { startTestCluster, type TestBroker } from '../../../src/testing/index.ts';
 import { runCommand } from '../../cli/run-command.ts';
 import { batchOf } from '../../simulator/topics.ts';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { found, RawClient, startKafka, TOPIC } from './raw-clients.ts';
 
 const FIRST = { producerId: 7, producerEpoch: 0, baseSequence: 0 };
@@ -208,8 +206,7 @@ describe('a transaction', () => {
 });
 
 it('a replay matches a recording in which why has asked for the findings', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'odradek-audit-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryDirectory();
   const record = join(directory, 'run.odr');
   const kafka = await startKafka({ record });
   const why = (): Promise<string[]> =>

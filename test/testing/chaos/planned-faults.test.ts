@@ -11,7 +11,7 @@ import { LaterRounds } from '../../../src/testing/chaos/application/later-rounds
 import { type Fault, kindOf, LATER_ROUNDS_MAX } from '../../../src/testing/verdict/faults/fault.ts';
 import { formOf } from '../../../src/testing/verdict/faults/fault-form.ts';
 import type { ChaosFault } from '../../../src/testing/verdict/faults/fault-text.ts';
-import { until } from '../../support/until.js';
+import { waitUntil } from '../../support/progress.ts';
 import { brokerWithApi } from '../launch-with-api.ts';
 
 /** Starts a broker with a fault at one stream, and a client whose group `billing` reads `topic`. */
@@ -50,10 +50,10 @@ async function start(
   };
   const read = async (count: number) => {
     const records: DecodedRecord[] = [];
-    await until(`${count} records`, 30_000, async () => {
+    await waitUntil(async () => {
       for (const batch of await consumer.poll(50)) records.push(...batch.records());
       return records.length >= count;
-    });
+    }, `${count} records`);
     return records;
   };
   return {
@@ -149,11 +149,11 @@ it('after a refused write that follows no read, a fetch counts as waiting, and d
   expect((await faults()).map((it) => it.awaitedMs)).toEqual([undefined]);
   subscribe();
   const awaitedBeyond = (ms: number) =>
-    until('a further fetch', 30_000, async () => {
+    waitUntil(async () => {
       await consumer.poll(60_000);
       const { awaitedMs = 0 } = (await faults())[0]!;
       return awaitedMs > ms && awaitedMs;
-    });
+    }, 'a further fetch');
   await awaitedBeyond(await awaitedBeyond(0));
 });
 
@@ -168,11 +168,11 @@ it.each([
     { heartbeatIntervalMs: 100 },
   );
   const untilRepeated = (offset: number) =>
-    until(`the repeat from offset ${offset}`, 30_000, async () => {
+    waitUntil(async () => {
       await consumer.poll(50);
       const [fault] = await faults();
       return !fault!.isPending && fault!.text.includes(`again from offset ${offset}`);
-    });
+    }, `the repeat from offset ${offset}`);
   await send('orders');
   subscribe();
   await read(1);

@@ -4,7 +4,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { Client } from '../../../src/client/client.ts';
 import { Consumer } from '../../../src/client/consumer/consumer.ts';
 import { TestingClient } from '../../../src/testing/api/testing-client.ts';
-import { until } from '../../support/until.js';
+import { waitUntil } from '../../support/progress.ts';
 import { brokerWithApi } from '../launch-with-api.ts';
 
 it.each([
@@ -34,10 +34,10 @@ it.each([
     });
     onTestFinished(() => consumer.close());
     const untilOwns = (count: number) =>
-      until(`${count} partitions`, 30_000, async () => {
+      waitUntil(async () => {
         await consumer.poll(50);
         return consumer.assignment.length === count;
-      });
+      }, `${count} partitions`);
     const commit = (partition: number) =>
       consumer.commit([{ topic: 'orders', partition, offset: 0 }]);
 

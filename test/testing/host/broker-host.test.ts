@@ -1,9 +1,8 @@
 /** Tests that the brokers of a host are independent, and the HTTP API that creates and removes them. */
 
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
@@ -12,8 +11,9 @@ import { SharedLimit } from '../../../src/broker/runtime/memory/memory-disk-limi
 import { serveHost } from '../../../src/cli/host/serve-host.ts';
 import { BrokerHost } from '../../../src/testing/host/broker-host.ts';
 import { accepts } from '../../support/accepts.js';
+import { waitUntil } from '../../support/progress.ts';
 import { TcpClient } from '../../support/tcp-client.ts';
-import { until } from '../../support/until.js';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 
 const MIB = 1024 * 1024;
 let host: BrokerHost;
@@ -99,7 +99,7 @@ it('a removed cluster has freed its ports when the host responds', async () => {
 it('a hosted broker ends when its creator disconnects, also during its startup', async () => {
   const broker = await create();
   broker.disconnect();
-  await until('the port to close', 30_000, async () => !(await accepts(broker.bootstrapServers)));
+  await waitUntil(async () => !(await accepts(broker.bootstrapServers)), 'the port to close');
   const original = host.create.bind(host);
   const ended = new Promise((resolve) => {
     host.create = async (options) => {
@@ -158,8 +158,7 @@ it("the next hosted broker reuses the services' threads, but none of their state
 });
 
 it("Connect's process gets the variables of the request and a free port, and ends with its broker", async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'odradek-host-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryDirectory();
   const [plugin, PID_FILE] = [join(directory, 'plugin.mjs'), join(directory, 'pid')];
   writeFileSync(
     plugin,

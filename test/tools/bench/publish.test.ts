@@ -1,7 +1,7 @@
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 
 // The benchmarks are plain JavaScript, so that they run on any Node without a build.
 const { Report } = await import(`${import.meta.dirname}/report.js`);
@@ -15,13 +15,12 @@ let directory: string;
 const read = (path: string): string => readFileSync(join(directory, path), 'utf8');
 
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'odradek-publish-'));
+  directory = temporaryDirectory();
   mkdirSync(join(directory, 'test/tools/bench'), { recursive: true });
   for (const path of [PAGE, 'README.md', PUBLISHED]) {
     cpSync(join(import.meta.dirname, '../../..', path), join(directory, path));
   }
 });
-afterEach(() => rmSync(directory, { recursive: true }));
 
 /** Returns a saved result whose rows have the given numbers of rounds. Odradek's samples are 1, 2, 3 and so on. */
 function saved(name: string, commit: string | null, roundsByLabel: Record<string, number>): object {

@@ -6,8 +6,8 @@ import { Replay } from '../../../../src/broker/recorder/replay.ts';
 import { startBroker } from '../../../../src/index.ts';
 import { batchOf, produceRequest } from '../../../simulator/topics.ts';
 import { createTopicOverTcp } from '../../../support/create-topic.ts';
-import { temporaryDirectory } from '../../../support/temporary-directory.js';
 import { TcpClient } from '../../../support/tcp-client.ts';
+import { temporaryDirectory } from '../../../support/temporary-directory.js';
 
 const MIB = 1024 * 1024;
 const container = vi.hoisted(() => ({ totalBytes: 2 ** 28, availableBytes: 0 }));

@@ -14,7 +14,7 @@ import {
 import { MYSQL_SCENARIOS } from '../../../suites/connect/debezium/mysql-scenarios.ts';
 import { startOdradekCapture } from '../../../suites/connect/debezium/odradek-capture.ts';
 import { readRecording } from '../../../suites/connect/debezium/recording.ts';
-import { until } from '../../../support/until.js';
+import { waitUntil } from '../../../support/progress.ts';
 import { startSource } from '../databases/tasks.ts';
 import { replayedDatabase } from './replayed-database.ts';
 import {
@@ -77,11 +77,11 @@ describe.each(['mysql', 'mysql-files', 'mariadb'] as const)('%s', (flavor) => {
             'set @a = 0 /*M!110400 , global slave_connections_needed_for_purge = 0 */',
           );
         await server.sql('flush binary logs');
-        await until('the purge', 60_000, async () => {
+        await waitUntil(async () => {
           const files = await server.sql('show binary logs');
           await server.sql(`purge binary logs to '${files.at(-1)!['Log_name']}'`);
           return files.length === 1;
-        });
+        }, 'the purge');
       },
       async disconnect() {
         const [reader] = await server.sql(

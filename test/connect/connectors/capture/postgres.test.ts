@@ -9,7 +9,7 @@ import { startOdradekCapture } from '../../../suites/connect/debezium/odradek-ca
 import { comparable, readRecording } from '../../../suites/connect/debezium/recording.ts';
 import { SCENARIOS } from '../../../suites/connect/debezium/scenarios.ts';
 import { startPostgres } from '../../../suites/connect/servers/postgres.ts';
-import { until } from '../../../support/until.js';
+import { waitUntil } from '../../../support/progress.ts';
 import { jsonText, startSource } from '../databases/tasks.ts';
 import { replayedDatabase } from './replayed-database.ts';
 import {
@@ -52,11 +52,10 @@ it.each(
 
 describe('with a stored offset', () => {
   const released = () =>
-    until(
-      'the release of the slot',
-      60_000,
+    waitUntil(
       async () =>
         (await server.sql('select 1 from pg_replication_slots where active')).length === 0,
+      'the release of the slot',
     );
   const shop: Shop = {
     sql: (text) => server.sql(text, 'shop'),
@@ -106,7 +105,7 @@ describe('with a stored offset', () => {
     await commit(start);
     await commit({ ...offset, lsn_commit: 2n ** 60n });
     await commit(start, offset!);
-    await until('a status update', 60_000, () => server.flushedLsns.length > 0);
+    await waitUntil(() => server.flushedLsns.length > 0, 'a status update');
     expect(server.flushedLsns).toEqual([offset!['lsn_commit']]);
     await source.stop();
     await expectRun(shop.start(offset!), ['c 5,0']);

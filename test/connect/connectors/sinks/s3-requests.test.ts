@@ -5,15 +5,15 @@
  * the instance metadata endpoint is always a mock, and a socket to any host but 127.0.0.1 throws before it connects.
  */
 import { createHash } from 'node:crypto';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import type { IncomingHttpHeaders } from 'node:http';
 import { Socket } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, expect, it, vi } from 'vitest';
 import plugins from '../../../../src/connect/connectors/s3/index.ts';
 import { NULL_DATA } from '../../../../src/connect/data/data.ts';
 import { RetriableError } from '../../../../src/connect/data/errors.ts';
+import { temporaryDirectory } from '../../../support/temporary-directory.js';
 import {
   mockServer,
   openSink,
@@ -37,7 +37,7 @@ const BASE = {
 
 let directory: string;
 beforeEach(({ onTestFinished }) => {
-  directory = mkdtempSync(join(tmpdir(), 'odradek-aws-'));
+  directory = temporaryDirectory();
   for (const name of Object.keys(process.env))
     if (name.startsWith('AWS_')) vi.stubEnv(name, undefined);
   vi.stubEnv('HOME', directory);
@@ -60,7 +60,6 @@ beforeEach(({ onTestFinished }) => {
   onTestFinished(() => {
     guard.mockRestore();
     vi.unstubAllEnvs();
-    rmSync(directory, { recursive: true });
     expect(otherHosts).toEqual([]);
   });
 });

@@ -1,6 +1,3 @@
-/** Who may use the REST API when the brokers authenticate their clients. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
   AclOperationTypes,
@@ -10,13 +7,14 @@ import {
   logLevel,
   ResourcePatternTypes,
 } from 'kafkajs';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { optionsOfUser } from '../../../../src/client/broker-password-verifier.ts';
 import { CONNECTOR_ROUTES } from '../../../../src/connect/http/connector-routes.ts';
 import { PLUGIN_ROUTES } from '../../../../src/connect/http/plugin-routes.ts';
 import { WORKER_ROUTES } from '../../../../src/connect/http/worker-routes.ts';
 import { startBroker } from '../../../../src/index.ts';
 import { startTestBroker } from '../../../../src/testing/index.ts';
+import { temporaryDirectory } from '../../../support/temporary-directory.js';
 import { restClient, startWorker, type TestWorker } from './test-worker.ts';
 
 const PUBLIC = ['/', '/health', '/connector-plugins', '/connector-plugins/:plugin/config'];
@@ -79,8 +77,7 @@ it('requires the ACLs of the config topic on every route, also when a follower f
 });
 
 it('applies the ACLs to a caller without a password, if the broker also has a plaintext listener', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'odradek-acls-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryDirectory();
   const login =
     'user_root="root-secret" user_other="other-secret" username="root" password="root-secret"';
   await using kafka = await startTestBroker({

@@ -1,9 +1,7 @@
 /** Which local files a connector's config may name. */
-import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { KafkaConfig } from '../../../../src/broker/core/config/kafka-config.ts';
 import {
   findApiExposure,
@@ -15,9 +13,10 @@ import { PluginCatalog } from '../../../../src/connect/worker/plugins/catalog.ts
 import { FileAccess } from '../../../../src/connect/worker/settings/file-access.ts';
 import { defaultWorkerSettings } from '../../../../src/connect/worker/settings/worker-settings.ts';
 import { startTestBroker } from '../../../../src/testing/index.ts';
+import { temporaryDirectory } from '../../../support/temporary-directory.js';
 import { POLL_OPTIONS, restClient } from './test-worker.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'odradek-files-'));
+const root = temporaryDirectory();
 const at = (path: string) => `${root}/${path}`;
 for (const name of ['open', 'open/data', 'opener', 'private', 'private/inner', 'listed'])
   mkdirSync(at(name));
@@ -25,7 +24,6 @@ for (const name of ['open', 'open/data', 'private', 'listed'])
   writeFileSync(at(`${name}/values`), 'topic=t');
 symlinkSync(at('private/inner'), at('open/link'), 'junction');
 symlinkSync(at('private/absent'), at('open/dangling'), 'junction');
-afterAll(() => rmSync(root, { recursive: true }));
 
 const PROVIDER = 'org.apache.kafka.common.config.provider.';
 const plugins = new PluginCatalog();

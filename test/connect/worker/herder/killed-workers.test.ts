@@ -1,11 +1,11 @@
 /** Worker processes that are killed and frozen while their exactly-once source tasks write. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { startTestBroker } from '../../../../src/testing/index.ts';
 import { buildProgram, killAll, Program } from '../../../cli/program-process.ts';
+import { temporaryDirectory } from '../../../support/temporary-directory.js';
 import { type Json, POLL_OPTIONS, type RestClient, restClient } from './test-worker.ts';
 
 const COUNTERS = 6;
@@ -48,7 +48,7 @@ type Worker = RestClient & { readonly program: Program; workerPid(): number };
 beforeAll(buildProgram);
 
 it('loses and repeats no record when the leader is killed, and a frozen worker resumes as a zombie', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'connect-'));
+  const directory = temporaryDirectory();
   const config = {
     'group.min.session.timeout.ms': '1000',
     'transaction.state.log.num.partitions': '1',
@@ -61,7 +61,6 @@ it('loses and repeats no record when the leader is killed, and a frozen worker r
   onTestFinished(async () => {
     await killAll();
     await kafka.stop();
-    rmSync(directory, { recursive: true });
   });
   const startWorker = workerStarter(directory, kafka.bootstrapServers);
   const readCounts = async () => {

@@ -2,13 +2,12 @@
  * Replays what was recorded from a Java worker of Apache Kafka 4.3.1: the responses of its REST API, the records of its
  * internal topics, and the data that its connectors moved. rest-differences.ts lists where Odradek differs on purpose.
  */
-import { appendFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { appendFileSync, readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { causesRootFirst } from '../../../../src/base/text/stack-trace.ts';
 import { startTestBroker, type TestBroker } from '../../../../src/testing/index.ts';
+import { temporaryDirectory } from '../../../support/temporary-directory.js';
 import { OTHER_CONFIG_RECORDS, REJECTIONS, VALIDATION_ERRORS } from './rest-differences.ts';
 import { type Json, POLL_OPTIONS, startWorker, type TestWorker } from './test-worker.ts';
 
@@ -22,7 +21,7 @@ it('takes over configs and offsets that another worker wrote, and fences exactly
 
 /** Returns the number of requests. */
 async function replay(name: string): Promise<number> {
-  const dir = mkdtempSync(join(tmpdir(), 'connect-')).replaceAll('\\', '/');
+  const dir = temporaryDirectory().replaceAll('\\', '/');
   const compacted = { config: { 'cleanup.policy': 'compact' } };
   const topics =
     name === 'rest-takeover' ? { 'connect-configs': compacted, 'connect-offsets': compacted } : {};
@@ -33,7 +32,6 @@ async function replay(name: string): Promise<number> {
   onTestFinished(async () => {
     await player.worker?.close();
     await player.kafka.stop();
-    rmSync(dir, { recursive: true });
   });
   const text = gunzipSync(
     readFileSync(new URL(`../../../fixtures/connect/${name}.jsonl.gz`, import.meta.url)),

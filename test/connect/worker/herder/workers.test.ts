@@ -1,6 +1,5 @@
 /** Several workers in one group, and what a single worker does beyond the recorded steps of the Java worker. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { Admin } from '../../../../src/client/admin/admin.ts';
@@ -10,6 +9,7 @@ import { defineConfig, setting } from '../../../../src/connect/data/config.ts';
 import type { SourceContext, SourcePlugin } from '../../../../src/connect/data/plugin.ts';
 import { startTestBroker, type TestBroker } from '../../../../src/testing/index.ts';
 import { expectToReach } from '../../../support/progress.ts';
+import { temporaryDirectory } from '../../../support/temporary-directory.js';
 import { listSource, valuesIn } from '../tasks/task-fixture.ts';
 import {
   type Json,
@@ -93,12 +93,6 @@ async function untilLoads(worker: TestWorker, ...loads: number[]): Promise<strin
   };
   await expect.poll(read, POLL_OPTIONS).toEqual(loads);
   return owners;
-}
-
-function temporaryDirectory(): string {
-  const directory = mkdtempSync(join(tmpdir(), 'connect-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
-  return directory;
 }
 
 describe('a group of workers', () => {

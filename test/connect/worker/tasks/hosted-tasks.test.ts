@@ -11,6 +11,7 @@ import {
 import { PluginCatalog } from '../../../../src/connect/worker/plugins/catalog.ts';
 import { FileAccess } from '../../../../src/connect/worker/settings/file-access.ts';
 import { defaultWorkerSettings } from '../../../../src/connect/worker/settings/worker-settings.ts';
+import { waitUntil } from '../../../support/progress.ts';
 import { broker, listSink, numbered, POLL_OPTIONS, valuesIn, worker } from './task-fixture.ts';
 
 const NO_PERIODIC_COMMIT = { offsetFlushIntervalMs: 3_600_000 };
@@ -121,7 +122,7 @@ it('lets a source acknowledge its messages while its poll blocks', async () => {
   const plugin = defineSource({ className: 'Queue', create });
   const { start } = await worker(kafka, [plugin], { offsetFlushIntervalMs: 10 });
   start({ 'connector.class': 'Queue' });
-  await expect.poll(() => wasAcknowledged, POLL_OPTIONS).toBe(true);
+  await waitUntil(() => wasAcknowledged);
   expect(await valuesIn(kafka, 'out')).toEqual(['a']);
 });
 

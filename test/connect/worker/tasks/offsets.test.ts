@@ -1,11 +1,11 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { flatToJson, parseFlat } from '../../../../src/connect/data/positions.ts';
 import { FileOffsetStore } from '../../../../src/connect/worker/offsets/file-offset-store.ts';
 import { OffsetTable } from '../../../../src/connect/worker/offsets/offset-store.ts';
 import { expectToReach, unlessFailed } from '../../../support/progress.ts';
+import { temporaryDirectory } from '../../../support/temporary-directory.js';
 import { broker, connectorOf, listSink, listSource, valuesIn, worker } from './task-fixture.ts';
 
 const SOURCE = { 'connector.class': 'ListSource' };
@@ -14,8 +14,7 @@ const at = (next: number | null) => [
 ];
 
 function temporaryFile(): string {
-  const directory = mkdtempSync(join(tmpdir(), 'odradek-offsets-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryDirectory();
   return join(directory, 'offsets');
 }
 
