@@ -112,6 +112,8 @@ const services = await build({
   plugins: [findLazyPackages, takeBuiltins],
   output: { ...output, ...modules, chunkFileNames: 'service-[name]-[hash].js' },
 });
+// Tests load the modules in dist/. Their services run the bundle too, which a new thread loads in less than half the time.
+writeFileSync(join(root, 'dist/service-worker.js'), "import './bundle/service-worker.js';\n");
 // The thread that decompresses produced batches loads only this file.
 await build({
   ...common,

@@ -13,7 +13,7 @@ import {
 } from './service-thread.ts';
 
 /** The services that keep no state outside their app. */
-const REUSABLE: readonly ServiceName[] = ['testing', 'schema-registry'];
+const REUSABLE: readonly ServiceName[] = ['console', 'rest', 'schema-registry', 'testing'];
 const IDLE_THREADS_MAX = 8;
 /** On Node 24, V8 would enlarge each thread's young generation to 128 MB in the course of thousands of brokers. */
 const YOUNG_MEGABYTES = 12;
@@ -72,12 +72,19 @@ export function acquireServiceThread(options: RunnerOptions, events: RunnerEvent
       isReleased = true;
       thread.events = null;
       port.close();
-      const hasRoom = owners.size > 0 && idle.size < IDLE_THREADS_MAX;
       // An unanswered request may still be at work, and could reach a later broker on the same port.
-      if (isClosed && unansweredCount === 0 && hasRoom) idle.add(thread);
+      if (isClosed && unansweredCount === 0 && owners.size > 0) await keepIdle(thread);
       else await thread.runner.terminate();
     },
   };
+}
+
+/** At the limit, the thread that has been idle longest ends, because no later broker may need its kind. */
+async function keepIdle(thread: Thread): Promise<void> {
+  const [oldest] = idle.add(thread);
+  if (idle.size <= IDLE_THREADS_MAX) return;
+  idle.delete(oldest!);
+  await oldest!.runner.terminate();
 }
 
 /** Makes sure that an idle thread has a service's code, or is loading it. */

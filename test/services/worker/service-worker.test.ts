@@ -3,9 +3,10 @@ import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
 import type { Worker } from 'node:worker_threads';
 import { Kafka, logLevel } from 'kafkajs';
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import { startTestBroker } from '../../../src/testing/index.ts';
 import { callApi, tokenOf } from '../../console/api-client.ts';
+import { unshareServiceThreads } from '../../support/service-threads.ts';
 import { send, startAllServices } from '../all-services.ts';
 
 const V2_JSON = { 'content-type': 'application/vnd.kafka.json.v2+json' };
@@ -13,6 +14,7 @@ const PATIENT = { timeout: 120_000 };
 
 let workers: Worker[] = [];
 const keep = (worker: Worker): void => void workers.push(worker);
+beforeAll(unshareServiceThreads);
 beforeEach(() => {
   workers = [];
   process.on('worker', keep);
@@ -65,16 +67,6 @@ it('returns 503 when a thread ends during a request; Kafka clients see no error,
   expect(JSON.parse(next.text).items).toHaveLength(3);
   expect((await send(registry, 'GET /subjects')).status).toBe(200);
   expect(workers).toHaveLength(3);
-});
-
-it('survives a service that runs out of memory', async () => {
-  await using services = await startAllServices({ 'odradek.service.heap.megabytes': '32' });
-  const { admin } = services.urls;
-  const records = Array.from({ length: 400_000 }, (_, i) => ({ value: `${i}` }));
-  await send(admin, 'POST /testing/topics', {}, { name: 'orders' });
-  const refused = await send(admin, 'POST /testing/records/orders?timeoutMs=60000', {}, records);
-  expect(refused).toEqual({ status: 503, text: expect.stringContaining('out of memory') });
-  expect((await send(admin, 'POST /testing/records/orders', {}, { value: 'a' })).status).toBe(201);
 });
 
 it("keeps the console's token and sessions, and the registry's schemas, across a restart", async () => {

@@ -5,13 +5,15 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { afterEach, beforeAll, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import type { Broker } from '../../../src/broker/broker.ts';
 import { SharedLimit } from '../../../src/broker/runtime/memory/memory-disk-limit.ts';
 import { serveHost } from '../../../src/cli/host/serve-host.ts';
 import { BrokerHost } from '../../../src/testing/host/broker-host.ts';
+import { callApi, tokenOf } from '../../console/api-client.ts';
 import { accepts } from '../../support/accepts.js';
 import { waitUntil } from '../../support/progress.ts';
+import { unshareServiceThreads } from '../../support/service-threads.ts';
 import { TcpClient } from '../../support/tcp-client.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 
@@ -19,6 +21,7 @@ const MIB = 1024 * 1024;
 let host: BrokerHost;
 let server: Awaited<ReturnType<typeof serveHost>>;
 
+beforeAll(unshareServiceThreads);
 beforeEach(async () => {
   host = new BrokerHost(new SharedLimit(() => 4 * MIB));
   server = await serveHost(host);
@@ -146,8 +149,20 @@ it("the next hosted broker reuses the services' threads, but none of their state
   const onWorker = vi.fn();
   onTestFinished(() => void process.off('worker', onWorker));
   for (const type of ['string', 'bytes']) {
-    const broker = await create('--schema-registry');
+    const broker = await create('--schema-registry', '--rest', '--console');
     expect(await (await fetch(`${broker.schemaRegistryUrl}/subjects`)).json()).toEqual([]);
+    expect(await (await fetch(`${broker.restUrl}/topics`)).json()).not.toContain('orders');
+    // A consumer instance that had outlasted its broker would cause a conflict.
+    const consumer = await fetch(`${broker.restUrl}/consumers/billing`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/vnd.kafka.v2+json' },
+      body: '{"name": "first"}',
+    });
+    expect(consumer.status).toBe(200);
+    const headers = { 'x-odradek-token': await tokenOf(broker) };
+    const shown = await callApi(broker, 'GET', 'topics', headers);
+    expect(shown.status).toBe(200);
+    expect(JSON.stringify(shown.body)).not.toContain('orders');
     const topic = { name: 'orders', valueSchema: { schema: `"${type}"` } };
     expect(await broker.api('topics', topic)).toEqual({ status: 201, name: 'orders' });
     expect((await call(`${broker.schemaRegistryUrl}/schemas/ids/1`)).schema).toBe(`"${type}"`);
