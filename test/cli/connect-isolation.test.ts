@@ -2,9 +2,9 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
-import { POLL_OPTIONS, restClient } from '../connect/worker/herder/test-worker.ts';
+import { restClient } from '../connect/worker/herder/test-worker.ts';
 import { accepts } from '../support/accepts.js';
-import { waitUntil } from '../support/progress.ts';
+import { expectToReach, waitUntil } from '../support/progress.ts';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { buildProgram, IN_512_MEGABYTES, killAll, Program } from './program-process.ts';
 
@@ -33,6 +33,12 @@ export default ({ defineSource, defineConfig, setting }) => defineSource({
 const SOURCE = { 'connector.class': 'FileStreamSource', file: 'in.txt', topic: 'lines' };
 const SINK = { 'connector.class': 'FileStreamSink', file: 'out.txt', topics: 'lines' };
 
+const SKIP_TIME = JSON.stringify(join(import.meta.dirname, '../fixtures/connect/skip-time.cjs'));
+const SKIPPING_TIME = {
+  ...IN_512_MEGABYTES,
+  NODE_OPTIONS: `${IN_512_MEGABYTES['NODE_OPTIONS']} --require ${SKIP_TIME}`,
+};
+
 let cwd: string;
 beforeAll(buildProgram);
 beforeEach(() => {
@@ -44,16 +50,16 @@ const write = (name: string, text: string = '') => writeFileSync(join(cwd, name)
 const read = (name: string) =>
   existsSync(join(cwd, name)) ? readFileSync(join(cwd, name), 'utf8') : '';
 
-async function start(workerSetting: string = 'offset.storage.partitions=1') {
+async function start(workerSetting = 'offset.storage.partitions=1', env = IN_512_MEGABYTES) {
   write('faulty.mjs', PLUGIN);
   write('worker.properties', `value.converter=StringConverter\n${workerSetting}`);
   const connect = '--connect-port 0 --connect-plugin faulty.mjs --connect-worker worker.properties';
   const line = `start --memory -p 0 --override odradek.service.heap.megabytes=128 ${connect}`;
-  const program = new Program(line.split(' '), { cwd, env: IN_512_MEGABYTES });
+  const program = new Program(line.split(' '), { cwd, env });
   await program.serving();
   const announced = /Connect on http:\/\/(\S+)/;
-  await expect.poll(() => program.output, POLL_OPTIONS).toMatch(announced);
-  const api = restClient(announced.exec(program.output)![1]!);
+  const [, address] = await waitUntil(() => announced.exec(program.output));
+  const api = restClient(address!);
   const put = async (name: string, config: object) =>
     expect((await api.send('PUT', `/connectors/${name}/config`, config)).status).toBe(201);
   return { program, api, put };
@@ -85,7 +91,7 @@ it.each(CRASHES)(
       'the connector faulty keeps crashing',
     ]);
     write('in.txt', 'a\n');
-    await expect.poll(() => read('out.txt'), POLL_OPTIONS).toBe('a\n');
+    await expectToReach(() => read('out.txt'), 'a\n');
     rmSync(join(cwd, 'armed'));
     await api.send('POST', '/connectors/faulty/restart?includeTasks=true&onlyFailed=true');
     await api.waitForStates('faulty', 'RUNNING', 'RUNNING');
@@ -96,23 +102,23 @@ it.each(CRASHES)(
 it('ends when the broker is killed, even while a plug-in blocks its event loop', async () => {
   const { program, put } = await start(STANDALONE);
   await put('faulty', { 'connector.class': 'Faulty', fault: 'spin' });
-  await expect.poll(() => read('port'), POLL_OPTIONS).not.toBe('');
+  await waitUntil(() => read('port'));
   write('armed');
   await waitUntil(() => existsSync(join(cwd, 'spinning')));
   const isAlive = () => accepts(`127.0.0.1:${read('port')}`);
   expect(await isAlive()).toBe(true);
   await program.stop('SIGKILL');
-  await expect.poll(isAlive, POLL_OPTIONS).toBe(false);
+  await waitUntil(async () => !(await isAlive()));
 });
 
 it('is restarted after a plug-in has blocked its event loop for a minute', async () => {
-  const { program, api, put } = await start();
+  const { program, api, put } = await start(undefined, SKIPPING_TIME);
   await put('faulty', { 'connector.class': 'Faulty', fault: 'spin' });
   write('armed');
   await waitUntil(() => existsSync(join(cwd, 'spinning')));
   rmSync(join(cwd, 'armed'));
-  await expect
-    .poll(() => program.output, { timeout: 180_000 })
-    .toContain('its event loop was blocked');
+  // The supervisor counts the minute from its first ping, which it sends within five seconds.
+  write('skip-ms', '65000');
+  await waitUntil(() => program.output.includes('its event loop was blocked for 60 s'));
   await api.waitForStates('faulty', 'RUNNING', 'RUNNING');
-}, 300_000);
+});

@@ -3,7 +3,7 @@
  * response, and each accepted request, against the OpenAPI document.
  */
 
-import { Ajv2020 } from 'ajv/dist/2020.js';
+import { Ajv2020, type ValidateFunction } from 'ajv/dist/2020.js';
 import { Kafka, logLevel } from 'kafkajs';
 import {
   afterAll,
@@ -32,6 +32,7 @@ type Answer = { readonly status: number; readonly text: string; readonly body: B
 
 const WAIT = 'timeoutMs=60000';
 const ajv = new Ajv2020({ strict: false, validateFormats: false });
+const validatorBySchema = new Map<string, ValidateFunction>();
 const succeeded = new Set<string>();
 let paths: Record<string, Record<string, Operation>>;
 let components: object;
@@ -55,7 +56,10 @@ beforeEach(() => {
 });
 
 function check(content: Content, json: string): void {
-  const validate = ajv.compile({ ...content.content!['application/json']!.schema, components });
+  const { schema } = content.content!['application/json']!;
+  const text = JSON.stringify(schema);
+  const validate = validatorBySchema.get(text) ?? ajv.compile({ ...schema, components });
+  validatorBySchema.set(text, validate);
   expect(validate(JSON.parse(json)) ? null : validate.errors).toBeNull();
 }
 
