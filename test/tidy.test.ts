@@ -272,7 +272,7 @@ describe('tidy', () => {
     const installing = sourcesBelow('test')
       .filter((path) => !/^suites\/(install|clients)\//.test(path))
       // This test's npm has a registry, a cache and a project of its own.
-      .filter((path) => path !== 'cli/install/npm-setups.test.ts')
+      .filter((path) => path !== 'cli/install/npm-setups.ts')
       .filter((path) => {
         // A test may write a file of that name into a project of its own.
         const text = readFileSync(join(root, 'test', path), 'utf8').replace(

@@ -5,12 +5,12 @@ import { compiledModules } from './compiled-modules.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
-/** The config of the suites whose cases are Vitest files: connectors against real servers, and the console in a browser. */
+/** The config of the suites whose cases are Vitest files: connectors against real servers, npm's verdicts, and the console. */
 const config: ViteUserConfig = defineConfig({
   plugins: isBuildCurrent() ? [compiledModules(root)] : [],
   test: {
     root,
-    include: ['test/suites/connect/*.suite.ts', 'test/suites/console/*.browser.ts'],
+    include: ['test/suites/{connect,install}/*.suite.ts', 'test/suites/console/*.browser.ts'],
     // The timeouts only catch hangs. A hook may have to install a server first.
     testTimeout: 300_000,
     hookTimeout: 900_000,

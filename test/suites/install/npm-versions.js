@@ -1,5 +1,5 @@
-// Runs the manual's npm commands with each supported major version of npm. npm 12 refuses Git dependencies and skips
-// install scripts unless the project allows them.
+// Runs the manual's npm commands and the set-ups of private registries with each supported major version of npm. npm 12
+// refuses Git dependencies and skips install scripts unless the project allows them.
 import assert from 'node:assert/strict';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -53,7 +53,7 @@ const COMMANDS = {
   'npm start and some of npm test in a new clone': startAndTest,
 };
 
-export const npmVersionCases = Object.entries(COMMANDS).flatMap(([row, check]) =>
+const commandCases = Object.entries(COMMANDS).flatMap(([row, check]) =>
   Object.keys(NPMS).map((major) => ({
     table: "The manual's commands",
     row,
@@ -62,3 +62,19 @@ export const npmVersionCases = Object.entries(COMMANDS).flatMap(([row, check]) =
     run: () => check(major),
   })),
 );
+
+/** `npm test` compares Odradek with recorded verdicts of npm. These cases compare the verdicts with npm itself. */
+const verdictCases = [null, ...Object.keys(NPMS)].map((major) => ({
+  table: 'Private registries',
+  row: "npm's verdicts",
+  column: major === null ? 'this npm' : `npm ${major}`,
+  isQuick: major === null,
+  run: async () => {
+    const vitest = ['node_modules/vitest/vitest.mjs', 'run'];
+    const config = ['--config', 'config/build/vitest.suites.config.ts'];
+    const env = major === null ? {} : { PATH: await pathWithNpm(major) };
+    await run('node', [...vitest, ...config, 'install/npm-verdicts'], { cwd: root, env });
+  },
+}));
+
+export const npmVersionCases = [...commandCases, ...verdictCases];
