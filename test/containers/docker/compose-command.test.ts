@@ -17,8 +17,8 @@ type Docker = {
 };
 type Outcome = { commands: string[]; generated: string; error: string };
 
-const REAL = 'shop-kafka-1\tconfluentinc/cp-kafka\tkafka\t\n';
-const OURS = 'shop-kafka-1\tours\tkafka\tconfluentinc/cp-kafka\n';
+const REAL = 'shop-kafka-1\tconfluentinc/cp-kafka\texited\tkafka\t\n';
+const OURS = 'shop-kafka-1\tours\texited\tkafka\tconfluentinc/cp-kafka\n';
 const SERVICES = {
   kafka: { image: 'confluentinc/cp-kafka', volumes: ['data:/var/lib/kafka/data'] },
   db: { image: 'postgres' },
