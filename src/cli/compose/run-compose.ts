@@ -66,7 +66,8 @@ export async function runCompose(words: Words): Promise<void> {
 async function runWithoutFile(args: ComposeArguments): Promise<ExitStatus> {
   const compose = await findCompose();
   const name = givenName(args);
-  if (name && entersContainers(args)) guardEntry(args, await listContainers(name));
+  // Compose looks the project up in lower case.
+  if (name && entersContainers(args)) guardEntry(args, await listContainers(name.toLowerCase()));
   const named = name ? [`--project-name=${name}`] : [];
   return run([...compose, ...named, ...args.passed, args.command, ...args.rest]);
 }

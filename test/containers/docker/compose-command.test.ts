@@ -129,3 +129,21 @@ it.each(['down -v', 'rm -f', 'up'])(
     );
   },
 );
+
+it.each(['shop', 'SHOP'])(
+  'without a Compose file, exec in the project %s does not enter real Kafka',
+  async (name) => {
+    const execFile = (_: string, args: string[], __: object, done: (...all: unknown[]) => void) =>
+      done(null, answerTo(args, { stopped: REAL }), '');
+    vi.spyOn(childProcess, 'execFile').mockImplementation(execFile as never);
+    vi.spyOn(childProcess, 'spawn').mockImplementation(() => {
+      throw new Error('Compose was run');
+    });
+    vi.stubEnv('COMPOSE_FILE', undefined);
+    syncBuiltinESMExports();
+    const words = ['--project-directory', temporaryDirectory('empty'), '-p', name];
+    await expect(runCompose([...words, 'exec', 'kafka', 'sh'])).rejects.toThrow(
+      "may hold real Kafka's data",
+    );
+  },
+);
