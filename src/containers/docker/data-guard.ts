@@ -15,6 +15,7 @@ const HARMLESS_COMMANDS: readonly string[] = [
   ...'attach build commit config convert events export images kill'.split(' '),
   ...'logs pause port ps pull push stats stop top unpause volumes wait'.split(' '),
 ];
+const SERVER_NAME = /(?:kafka|broker|controller|zoo|zookeeper|redpanda)(?:[-_]?\d+|[-_][a-z])?$/;
 
 export function isHarmless(args: ComposeArguments): boolean {
   return HARMLESS_COMMANDS.includes(args.command) && !dropsProject(args);
@@ -110,7 +111,9 @@ export function guardData(
  * @throws {UserError} If the command may enter a container of real Kafka.
  */
 export function guardEntry(args: ComposeArguments, containers: readonly ProjectContainer[]): void {
-  const real = containers.find((it) => !it.isOurs && mayBeKafka(it) && mayEnter(args, it.service));
+  const real = containers.find(
+    (it) => !it.isOurs && mayBeKafka(it) && !isClient(it) && mayEnter(args, it.service),
+  );
   if (real !== undefined)
     throw new UserError(
       `${args.command} was not run, because ${real.name} (${real.image}) may hold real Kafka's data. ` +
@@ -121,6 +124,12 @@ export function guardEntry(args: ComposeArguments, containers: readonly ProjectC
 /** An image whose tag has moved on is listed by its id, so the name of the service counts too. */
 function mayBeKafka({ image, service }: ProjectContainer): boolean {
   return findImage(image) !== null || /kafka|broker|zoo|redpanda/.test(service);
+}
+
+/** Recognizes a service such as `kafka-ui`, whose image is not Kafka's, and whose name does not end as that of a server. */
+function isClient({ image, service }: ProjectContainer): boolean {
+  const isImageId = /^(?:sha256:)?[\da-f]{12,}$/.test(image);
+  return !isImageId && findImage(image) === null && !SERVER_NAME.test(service);
 }
 
 function startsContainers({ command }: ComposeArguments): boolean {

@@ -89,6 +89,9 @@ it.each([
   ['exec --later-option db sh', REAL, true],
   ['exec kafka sh', { ...REAL, isOurs: true }, false],
   ['exec db kafka', REAL, false],
+  ['exec kafka-1 sh', { ...REAL, service: 'kafka-1', image: 'shop-kafka' }, true],
+  ['exec kafka-ui sh', { ...REAL, service: 'kafka-ui', image: 'kafbat/kafka-ui' }, false],
+  ['exec kafka-app sh', { ...REAL, service: 'kafka-app', image: 'shop-kafka-app' }, false],
   ['exec db sh', { ...REAL, service: 'db', image: 'postgres' }, false],
 ])('without a Compose file, %s beside %j is refused: %s', (line, container, isRefused) => {
   const enter = () => guardEntry(parseComposeArguments(line.split(' ')), [container]);
