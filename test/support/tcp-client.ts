@@ -24,7 +24,9 @@ export class TcpClient {
   readonly closed: Promise<unknown>;
   private readonly clientId: string;
   private readonly waiting: Waiting[] = [];
-  private received: Buffer = Buffer.alloc(0);
+  private chunks: Buffer[] = [];
+  /** How many more bytes must arrive before `chunks` has a whole frame, or at least its length prefix. */
+  private missingBytes = 4;
   private lastCorrelationId = 0;
 
   private constructor(socket: Socket, clientId: string) {
@@ -102,12 +104,15 @@ export class TcpClient {
   }
 
   private onData(chunk: Buffer): void {
-    this.received = this.received.length === 0 ? chunk : Buffer.concat([this.received, chunk]);
-    while (this.received.length >= 4) {
-      const end = 4 + this.received.readInt32BE(0);
-      if (this.received.length < end) return;
-      this.waiting.shift()!(this.received.subarray(4, end));
-      this.received = this.received.subarray(end);
+    this.chunks.push(chunk);
+    this.missingBytes -= chunk.length;
+    while (this.missingBytes <= 0) {
+      const bytes = this.chunks.length === 1 ? this.chunks[0]! : Buffer.concat(this.chunks);
+      const end = 4 + bytes.readInt32BE(0);
+      const isWhole = end <= bytes.length;
+      this.chunks = [isWhole ? bytes.subarray(end) : bytes];
+      this.missingBytes = end - bytes.length + (isWhole ? 4 : 0);
+      if (isWhole) this.waiting.shift()!(bytes.subarray(4, end));
     }
   }
 }

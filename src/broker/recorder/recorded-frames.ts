@@ -2,7 +2,7 @@
  * Extracts the received frames from a recording of any release. No broker is run, so the replay cannot diverge. The
  * length of each other event is derived from its code, and the event is skipped.
  */
-import { assert } from '../../base/assert.ts';
+import { AssertionError } from '../../base/assert.ts';
 import type { HandoverClient } from '../connection-handover.ts';
 import { skipSamples } from './chunk-sample.ts';
 import { EventReader, RecordingCutError } from './event-reader.ts';
@@ -151,7 +151,8 @@ function* framesOf(reader: EventReader): Generator<RecordedFrame> {
       }
     } else {
       const skip = (code & THREW) !== 0 ? bytes : SKIP_BY_CODE.get(code);
-      assert(skip !== undefined, `unexpected ${codeName(code)} in the recording`);
+      if (skip === undefined)
+        throw new AssertionError(`unexpected ${codeName(code)} in the recording`);
       skip(reader);
     }
   }
