@@ -121,20 +121,24 @@ export class SimBroker {
   }
 
   /** Ticks through virtual time until the condition holds. */
-  runUntil(condition: () => boolean, what = 'what the test waits for'): void {
+  runUntil(
+    condition: () => boolean,
+    what = 'what the test waits for',
+    stepMsMax: number = IDLE_STEP_MS,
+  ): void {
     for (let count = 0; count < TICKS_MAX; count++) {
       if (condition()) return;
       const deadlineMs = this.tick();
       if (condition()) return;
-      if (deadlineMs > this.clock.nowMs) this.clock.advanceTo(deadlineMs, IDLE_STEP_MS);
+      if (deadlineMs > this.clock.nowMs) this.clock.advanceTo(deadlineMs, stepMsMax);
     }
     throw new Error(`${what} does not come`);
   }
 
-  /** Ticks through at least `ms` of virtual time. */
-  runFor(ms: number): void {
+  /** Ticks through at least `ms` of virtual time: at each deadline, and at least every `stepMsMax`. */
+  runFor(ms: number, stepMsMax: number = IDLE_STEP_MS): void {
     const endMs = this.clock.nowMs + ms;
-    this.runUntil(() => this.clock.nowMs >= endMs);
+    this.runUntil(() => this.clock.nowMs >= endMs, 'the time', stepMsMax);
   }
 
   /** Runs a few ticks without advancing time, to finish all work that needs no time to pass. */

@@ -293,7 +293,7 @@ describe('a crash while a log is moved', () => {
       const { log } = sim.broker.partitions.find('t', 0)!;
       sim.runUntil(() => log!.highWatermark === log!.logEndOffset, 'the flush');
       expect(numbersIn(sim, again), `after ${change} changes`).toEqual(upTo(5));
-      sim.runFor(70_000);
+      sim.runFor(70_000, 200);
       const directories = ['/a', '/b', '/c'].flatMap((path) =>
         disk.list(path).filter(({ isDirectory }) => isDirectory),
       );
