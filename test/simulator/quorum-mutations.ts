@@ -30,6 +30,8 @@ import type { SimNode } from './quorum-node.ts';
 export type QuorumMutation = {
   readonly name: string;
   readonly scenario: string;
+  /** The seed at which the search begins. A seed that is known to reveal the bug keeps the test short. */
+  readonly firstSeed?: number;
   /** Returns the core's view of the log. */
   readonly viewOf: (node: SimNode) => RaftLogView;
   /** Called after a node starts. */
@@ -204,6 +206,7 @@ export const QUORUM_MUTATIONS: readonly QuorumMutation[] = [
     },
   }),
   bug('records of an older epoch are committed by counting', 'commitWaitsForOwnEpoch', {
+    firstSeed: 851,
     decided: (raft) => {
       if (raft.role.kind === 'leader') (raft.role as Writable<Leader>).epochStartOffset = -1;
     },

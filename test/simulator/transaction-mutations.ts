@@ -139,7 +139,12 @@ function oldEpochsAppend(): Undo {
   };
 }
 
-export const TRANSACTION_MUTATIONS: readonly Mutation[] = [
+type TransactionMutation = Mutation & {
+  /** Whether only a crash within one particular tick reveals the bug, so that the search takes many seeds. */
+  readonly isRare?: true;
+};
+
+export const TRANSACTION_MUTATIONS: readonly TransactionMutation[] = [
   {
     bug: 'aborts get commit markers',
     apply: () =>
@@ -164,6 +169,7 @@ export const TRANSACTION_MUTATIONS: readonly Mutation[] = [
   { bug: 'a transaction completes before its markers are written', apply: markersAfterCompletion },
   {
     bug: 'markers are written before the decision is committed',
+    isRare: true,
     apply: () =>
       changeDecisions(asItWas, (core, _, nowMs, wallMs, out) => {
         // Replaying the records again once they are in the log has no further effect.

@@ -42,7 +42,9 @@ function expectVariety(total: Partial<TransactionCounts>, seeds: number): void {
 }
 
 describe('a deliberate bug', () => {
-  it.each(byTier(TRANSACTION_MUTATIONS.slice(0, 3), TRANSACTION_MUTATIONS))(
+  const common = TRANSACTION_MUTATIONS.filter(({ isRare }) => isRare !== true);
+
+  it.each(byTier(common, TRANSACTION_MUTATIONS))(
     'the transaction simulation detects a deliberate bug: $bug',
     ({ bug, apply }) => {
       const undo = apply();

@@ -11,7 +11,7 @@ import {
   HEADER_FIELDS,
   type HeaderField,
 } from '../../simulator/file-damage.ts';
-import { byTier, sampleOf } from '../../support/tier.ts';
+import { byTier, SAMPLED, sampleOf, shareOf } from '../../support/tier.ts';
 import { type BusyCluster, busyCluster, EXPECTED, type Observed } from './busy-cluster.ts';
 
 const OFFSETS = '/data/__consumer_offsets-0/00000000000000000000.log';
@@ -48,10 +48,14 @@ function expectRightOrError(observed: Observed, key: keyof Observed, what: strin
 }
 
 describe.each([3, 1])('the leader of an internal topic, on %i nodes', (nodes) => {
-  it.each(Object.entries(STATE_BY_TOPIC))('loads no damaged state from %s', (topic, key) => {
+  const topics = Object.keys(STATE_BY_TOPIC) as (keyof typeof STATE_BY_TOPIC)[];
+
+  it.each(topics)(`loads no damaged state from %s${SAMPLED}`, (topic) => {
+    const key = STATE_BY_TOPIC[topic];
     const busy = busyCluster(nodes);
     const prng = new Prng(topic.length);
-    for (const { kind, field } of sampleOf(CASES, 1, prng)) {
+    const share = shareOf(CASES, topics.indexOf(topic), topics.length);
+    for (const { kind, field } of new Set([...sampleOf(CASES, 1, prng), ...share])) {
       busy.restore('clean');
       const victim = busy.savedLeaders.get(topic)!;
       const path = `/data/${topic}-0/00000000000000000000.log`;
@@ -105,7 +109,7 @@ it.each(['.log', '.indexes', '.rsm-manifest'])(
     const prng = new Prng(suffix.length);
     const scratch = new MemoryDisk();
     const path = `/object${suffix}`;
-    for (const { kind, field } of byTier(CASES.slice(0, 1), [...CASES, ...CASES])) {
+    for (const { kind, field } of byTier(CASES, [...CASES, ...CASES])) {
       if (field !== undefined && suffix !== '.log') continue;
       busy.restore('clean');
       const keys = busy.store.keysWith(suffix);

@@ -13,7 +13,7 @@ import {
   HEADER_FIELDS,
   type HeaderField,
 } from '../../simulator/file-damage.ts';
-import { byTier, sampleOf } from '../../support/tier.ts';
+import { byTier, SAMPLED, sampleOf } from '../../support/tier.ts';
 import { FILES as PARTITION_FILES } from '../replication/damage/damage-cluster.ts';
 import {
   type BusyCluster,
@@ -131,7 +131,7 @@ describe.each([3, 1])('damaged state files on one of %i nodes', (nodes) => {
   });
 
   it.each(seeds.flatMap((seed) => STATE_FILES.map((file) => [file, seed] as const)))(
-    '%s, seed %i',
+    `%s, seed %i${SAMPLED}`,
     (file, seed) => {
       const busy = busyCluster(nodes);
       const prng = new Prng(1000 * seed + STATE_FILES.indexOf(file));

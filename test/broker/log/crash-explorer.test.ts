@@ -53,9 +53,6 @@ function exploreTruncations(explorer: Explorer): void {
   }
 }
 
-/** The other bugs take the explorer seconds to reach. */
-const QUICK_MUTATIONS = MUTATIONS.filter(({ name }) => name === 'acknowledge before the write');
-
 describe('crash explorer', () => {
   afterEach(() => {
     vi.restoreAllMocks();
@@ -100,10 +97,11 @@ describe('crash explorer', () => {
     expect(explorer.workloads).toBeGreaterThan(20);
   });
 
-  for (const { name, newDisk, patch } of byTier<typeof MUTATIONS>(QUICK_MUTATIONS, MUTATIONS)) {
+  for (const { name, workload, newDisk, patch } of MUTATIONS) {
     it(`the crash explorer finds the bug: ${name}`, () => {
       patch?.();
       const explorer = new Explorer({ violationsMax: 1, ...(newDisk && { newDisk }) });
+      explorer.explore('filled', 'prompt', workload);
       exploreAll(explorer, 2);
       expect(explorer.violations.length).toBe(1);
     });

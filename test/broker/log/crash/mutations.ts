@@ -5,10 +5,13 @@ import type { DiskCompletion, FileHandle } from '../../../../src/broker/log/disk
 import { RECOVERY_POINT_FILE } from '../../../../src/broker/log/file-names.ts';
 import { OffsetIndex } from '../../../../src/broker/log/segments/offset-index.ts';
 import type { NewDisk } from './explorer.ts';
+import type { OperationName } from './operations.ts';
 import { RecordingDisk } from './recording-disk.ts';
 
 export type Mutation = {
   readonly name: string;
+  /** A workload that is known to reveal the bug. The search begins with it, which keeps the test short. */
+  readonly workload: readonly OperationName[];
   readonly newDisk?: NewDisk;
   /** Changes the product; `vi.restoreAllMocks` undoes it. */
   readonly patch?: () => void;
@@ -60,24 +63,29 @@ class CheckpointsEarly extends RecordingDisk {
 export const MUTATIONS: readonly Mutation[] = [
   {
     name: 'drop a directory flush',
+    workload: ['roll', 'append', 'flush'],
     newDisk: (image, options) => new DirectoriesUnflushed(image, options),
   },
   {
     name: 'acknowledge before the write',
+    workload: ['append'],
     newDisk: (image, options) => new WritesLate(image, options),
   },
   {
     name: 'skip the index trim of a truncation',
+    workload: ['truncate'],
     patch: () => {
       vi.spyOn(OffsetIndex.prototype, 'truncateTo').mockImplementation(() => {});
     },
   },
   {
     name: 'truncate at the wrong point',
+    workload: ['truncate'],
     newDisk: (image, options) => new TruncatesTooLittle(image, options),
   },
   {
     name: 'write the recovery point before the flush',
+    workload: ['append', 'kill'],
     newDisk: (image, options) => new CheckpointsEarly(image, options),
   },
 ];

@@ -1,6 +1,6 @@
 /**
  * Damages each kind of file of a partition directory, and each header field, on a leader and a follower, while it runs
- * and while it is stopped. The short tier runs a sample of the cases.
+ * and while it is stopped. The short tier damages each target in one role and at one moment, and a few in others.
  */
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../../src/base/prng.ts';
@@ -17,13 +17,15 @@ import {
 } from '../../../simulator/file-damage.ts';
 import { requestNode } from '../../../simulator/request-node.ts';
 import { runSeeds, seedsOf } from '../../../support/seeds.ts';
-import { sampleOf } from '../../../support/tier.ts';
+import { SAMPLED, sampleOf, shareOf } from '../../../support/tier.ts';
 import { DamageCluster, DIRECTORY, FILES, LOGS, SCRUBBING } from './damage-cluster.ts';
 
 type Target = { readonly file: string; readonly kind: DamageKind; readonly field?: HeaderField };
-type Role = 'leader' | 'follower' | 'only replica';
-type Moment = 'running' | 'stopped' | 'killed';
+type Role = (typeof ROLES)[number];
+type Moment = (typeof MOMENTS)[number];
 
+const ROLES = ['leader', 'follower', 'only replica'] as const;
+const MOMENTS = ['running', 'stopped', 'killed'] as const;
 const TARGETS: readonly Target[] = [
   ...FILES.flatMap((file) => DAMAGE_KINDS.map((kind) => ({ file, kind }))),
   ...LOGS.flatMap((file) =>
@@ -32,7 +34,7 @@ const TARGETS: readonly Target[] = [
     ),
   ),
 ];
-const SHORT_TARGET_COUNT = 2;
+const DRAWN_TARGET_COUNT = 2;
 /** Only a checkpoint shows that a log has lost its end in a crash. */
 const PROPERTIES = { 'replica.high.watermark.checkpoint.interval.ms': '50', ...SCRUBBING };
 
@@ -206,15 +208,17 @@ function runCase(role: Role, moment: Moment, target: Target, seed: number): void
   }
 }
 
-describe.each(['leader', 'follower', 'only replica'] as const)('damage on a %s', (role) => {
+describe.each(ROLES)('damage on a %s', (role) => {
   const promise = role === 'only replica' ? 'gives the right records or an error' : 'is repaired';
-  it.each(['running', 'stopped', 'killed'] as const)(
-    `damage of any file of a ${role} that is %s ${promise}`,
+  it.each(MOMENTS)(
+    `damage of any file of a ${role} that is %s ${promise}${SAMPLED}`,
     (moment) => {
+      const index = ROLES.indexOf(role) * MOMENTS.length + MOMENTS.indexOf(moment);
+      const share = shareOf(TARGETS, index, ROLES.length * MOMENTS.length);
       runSeeds(seedsOf(1, 1), (seed) => {
         const prng = new Prng(seed + role.length * 10 + moment.charCodeAt(0));
         const failures: string[] = [];
-        for (const target of sampleOf(TARGETS, SHORT_TARGET_COUNT, prng)) {
+        for (const target of new Set([...sampleOf(TARGETS, DRAWN_TARGET_COUNT, prng), ...share])) {
           try {
             runCase(role, moment, target, seed);
           } catch (error) {
