@@ -5,18 +5,23 @@
  */
 import { posix } from 'node:path';
 import type { Plugin } from 'vitest/config';
+import { LAYERS, layerOf } from '../../test/layers.ts';
 
 /** The console's page is bundled from its sources, so dist/ has no modules for it. */
 const COMPILED_SOURCE = /^src\/(?!console\/page\/)(.+)\.ts$/;
-const RELATIVE_SOURCE = /^(\.\.\/)+src\/.+\.ts$/;
+const RELATIVE_SOURCE = /^\.\.?\/.+\.ts$/;
 
-export function compiledModules(checkout: string): Plugin {
+/** `isCompiled` selects the layers (test/layers.ts) that Node loads. It must include every layer that these import. */
+export function compiledModules(
+  checkout: string,
+  isCompiled: (layer: string) => boolean = () => true,
+): Plugin {
   // Vite's module ids have forward slashes on Windows too.
   const root = posix.join(checkout.replaceAll('\\', '/'), '/');
   const inDist = new RegExp(`^${root.replace(/\W/g, '\\$&')}dist/`, 'i');
   return {
     // Vitest's module cache is keyed by a plugin's name, and not by its code.
-    name: `compiled-modules ${COMPILED_SOURCE}`,
+    name: `compiled-modules ${COMPILED_SOURCE} ${Object.keys(LAYERS).filter(isCompiled)}`,
     enforce: 'pre',
     config: () => ({
       test: { env: { TEST_MODULES: 'compiled' }, server: { deps: { external: [inDist] } } },
@@ -28,7 +33,7 @@ export function compiledModules(checkout: string): Plugin {
           ? { id: posix.join(importer, '..', source) }
           : await this.resolve(source, importer, options);
       const name = resolved && COMPILED_SOURCE.exec(posix.relative(root, resolved.id))?.[1];
-      return name ? `${root}dist/${name}.js` : resolved;
+      return name && isCompiled(layerOf(name)) ? `${root}dist/${name}.js` : resolved;
     },
   };
 }

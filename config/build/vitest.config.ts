@@ -7,6 +7,7 @@ import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type Plugin, type ViteUserConfig } from 'vitest/config';
 import { BaseSequencer, type InlineConfig, parseCLI, type TestSpecification } from 'vitest/node';
+import { isDeterministic } from '../../test/layers.ts';
 import { CpuReporter } from '../../test/support/cpu-reporter.ts';
 import { isBuildCurrent } from './build-state.js';
 import { compiledModules } from './compiled-modules.ts';
@@ -32,7 +33,10 @@ const SUITES = ['clients', 'install'];
 /** Names that start with a dot are editors' lock files. */
 const EXCLUDED = ['**/.*', `test/suites/{${SUITES}}/**`, ...(runsLongFiles ? [] : ['**/*.long.*'])];
 
-/** These files replace or reload modules, which works only for modules that vitest has transformed. */
+/**
+ * These files replace or reload modules, which works only for modules that vitest has transformed. It transforms all but the
+ * deterministic layers, which have no I/O or clock to replace.
+ */
 const MOCKING = 'test/**/*.mocking{,.long}.test.{js,ts}';
 /** These files measure memory, which the garbage of other files would distort. */
 const MEASURING = 'test/**/*.memory{,.long}.test.{js,ts}';
@@ -63,6 +67,8 @@ const needsSources =
   !process.argv.includes('run') ||
   !isBuildCurrent();
 const plugins = needsSources ? [] : [compiledModules(root)];
+const mockingPlugins = needsSources ? [] : [compiledModules(root, isDeterministic)];
+const execArgv = isFullTier || 'SEEDS' in process.env ? [] : SHORT_RUN_FLAGS;
 
 /** A plugin adds the reporter, because `--reporter` replaces those of the config. */
 const cpuTimes: Plugin = {
@@ -102,7 +108,10 @@ const whole = defineConfig({
     // There are more workers than cores, because many tests wait for timers and child processes.
     maxWorkers: availableParallelism() + 2,
     projects: [
-      { test: { ...COMMON, name: 'mocking', include: [MOCKING], exclude: EXCLUDED } },
+      {
+        plugins: mockingPlugins,
+        test: { ...COMMON, name: 'mocking', include: [MOCKING], exclude: EXCLUDED, execArgv },
+      },
       { plugins, test: { ...COMMON, name: 'memory', include: [MEASURING], exclude: EXCLUDED } },
       // These files share a process per worker, because most of them run faster than a new process loads the broker.
       {
@@ -114,7 +123,7 @@ const whole = defineConfig({
           exclude: [...ALONE, ...EXCLUDED],
           setupFiles: [...SETUP, SHARED_SETUP],
           isolate: false,
-          execArgv: isFullTier || 'SEEDS' in process.env ? [] : SHORT_RUN_FLAGS,
+          execArgv,
         },
       },
     ],

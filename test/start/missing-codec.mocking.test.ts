@@ -1,18 +1,16 @@
 /** A broker whose native lz4 addon is missing, as after an install on another platform. */
-import { expect, it, vi } from 'vitest';
+import { Module } from 'node:module';
+import { expect, it } from 'vitest';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { SimBroker } from '../simulator/sim-broker.ts';
 import { batchOf, PRODUCE_BY_NAME } from '../simulator/topics.ts';
 import { createSimTopic } from '../support/create-topic.ts';
 
-vi.mock('../../src/base/load-package.ts', async (importOriginal) => {
-  const original = await importOriginal<typeof import('../../src/base/load-package.ts')>();
-  const loadPackage = (name: string): unknown => {
-    if (name === 'lz4-napi') throw new Error('Cannot find native binding.\nRequire stack: …');
-    return original.loadPackage(name);
-  };
-  return { ...original, loadPackage };
-});
+const load = Module.prototype.require;
+Module.prototype.require = function (name: string): unknown {
+  if (name === 'lz4-napi') throw new Error('Cannot find native binding.\nRequire stack: …');
+  return load.call(this, name);
+};
 
 it('names the missing codec package in the response and in a warning', () => {
   const sim = new SimBroker();
