@@ -27,14 +27,23 @@ async function main() {
     });
     console.log('produced');
   }
+  const values = await patiently(consume);
+  process.stdout.write(`read ${values.join()}\n`, () => process.exit());
+}
+
+/** `run` does not reject if the consumer crashes, which it can do on a broker that is still starting. */
+async function consume() {
   const consumer = kafka.consumer({ groupId: `at-${Date.now()}` });
-  await patiently(() => consumer.subscribe({ topic, fromBeginning: true }));
+  await consumer.subscribe({ topic, fromBeginning: true });
   const values = [];
-  await consumer.run({
-    eachMessage: async ({ message }) => {
-      if (values.push(String(message.value)) < Number(count)) return;
-      process.stdout.write(`read ${values.join()}\n`, () => process.exit());
-    },
+  return new Promise((resolve, reject) => {
+    consumer.on(consumer.events.CRASH, ({ payload }) => {
+      if (!payload.restart) reject(payload.error);
+    });
+    const eachMessage = async ({ message }) => {
+      if (values.push(String(message.value)) === Number(count)) resolve([...values]);
+    };
+    consumer.run({ eachMessage }).catch(reject);
   });
 }
 
