@@ -24,7 +24,7 @@ type Case = { services?: object; dotEnv?: string; kept?: string[]; real?: [strin
 function refusalOf(line: string, { services = SERVICES, dotEnv = '', kept, real }: Case): string {
   const { project, plans } = plan(services, { '.env': dotEnv }, kept);
   const containers = real
-    ? [{ name: 'real', service: real[0], image: real[1], isOurs: false }]
+    ? [{ name: 'real', service: real[0], image: real[1], isOurs: false, isRunning: false }]
     : [];
   try {
     guardData(argumentsOf(line), project, plans, containers);
