@@ -101,6 +101,10 @@ export class MountedFiles extends MemoryFiles {
     return this.findMount(path) !== undefined;
   }
 
+  override hasMountBelow(path: string): boolean {
+    return this.sources.some(([target]) => target.startsWith(`${path}/`));
+  }
+
   /** Returns the host's path for a path in a bind mount, if nothing is there. */
   findMissingSource(path: string): string | null {
     if (this.has(path) || !this.isOnHost(path)) return null;

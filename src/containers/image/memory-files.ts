@@ -64,6 +64,11 @@ export class MemoryFiles implements ContainerFiles {
     return false;
   }
 
+  /** Returns whether a mount is below the path. Docker creates such a directory, even if the mount's source is missing. */
+  hasMountBelow(_path: string): boolean {
+    return false;
+  }
+
   isWritable(): boolean {
     return true;
   }

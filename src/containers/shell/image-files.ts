@@ -34,6 +34,7 @@ const BASE_IMAGE = /(?:^|\/)(?:alpine|bash|busybox|curl|debian|ubuntu|cp-[\w-]+)
 /** Returns whether the real container may have a directory at `path`, or below it, that is not known here. */
 export function mayHaveImageDirectory(path: string, { machine }: Process): boolean {
   const { files, image } = machine;
+  if (files.hasMountBelow(path)) return true;
   // Docker creates a missing source of a mount, so only the directories in it can be missing.
   if (files.isOnHost(path)) return !files.isOnHost(dirname(path)) && !files.hasDirectory(path);
   // Confluent's working directory has only hidden files.

@@ -28,6 +28,8 @@ export type Process = {
   readonly input: Input;
   readonly out: Output;
   readonly err: Output;
+  /** The standard output of the container's main command, which is its log. */
+  readonly log?: Output;
   /** The number of scripts that enclose this command. */
   readonly depth: number;
   /** The kind of loop that encloses this command, also through functions and scripts. */

@@ -322,7 +322,7 @@ export class Container extends ContainerMachine implements Startup {
     const { log } = this;
     const process = this.newProcess({}, log.write.bind(log, 1), log.write.bind(log, 2));
     try {
-      const code = await runProgram(this.command, { ...process, startup: this });
+      const code = await runProgram(this.command, { ...process, startup: this, log: process.out });
       if (!process.signal.aborted) this.exit(code);
     } catch (error) {
       if (!process.signal.aborted) await this.giveUp(error);

@@ -18,6 +18,7 @@ async function outputOf(script: string, files: MemoryFiles, name = CONFLUENT): P
   const image = findImage(name) ?? otherImage(name);
   files.directories.add(workingDirectoryOf(image));
   let output = '';
+  const out = (data: Buffer | string) => (output += data);
   await runProgram(['bash', '-c', script], {
     machine: { files, image, user: '', tools: { kafkaToolNames: [] } } as unknown as Machine,
     startup: null,
@@ -25,7 +26,8 @@ async function outputOf(script: string, files: MemoryFiles, name = CONFLUENT): P
     directory: workingDirectoryOf(image),
     environment: new Map(),
     input: inputOf(''),
-    out: (data) => (output += data),
+    out,
+    log: out,
     err: () => {},
     depth: 0,
   });
@@ -96,5 +98,25 @@ it("a star finds nothing in Confluent's working directory, and is refused in the
   expect(await outputOf('echo scripts/* *.json', files, 'apache/kafka')).toBe(
     'scripts/a.sh *.json',
   );
-  await expect(outputOf('echo *', files, 'apache/kafka')).rejects.toThrow('`*`');
+  await expect(outputOf('printf %s *', files, 'apache/kafka')).rejects.toThrow('`*`');
+});
+
+it('a banner with stars in the root only gets a warning, unless the script can read it', async () => {
+  const inRoot = (script: string) => outputOf(script, mounted({}), 'apache/kafka');
+  expect(await inRoot('echo *** ready')).toBe(
+    'odradek: in the real image, the unquoted *** prints names of files *** ready',
+  );
+  for (const script of [
+    'a=$(echo *)',
+    'echo * | cat',
+    'echo * >/tmp/a',
+    '{ echo *; } >/tmp/a',
+    'echo $(printf *)',
+  ])
+    await expect(inRoot(script)).rejects.toThrow('`*`');
+});
+
+it('the directories above a mount exist, even if its source is missing', async () => {
+  const files = mounted({ '/work/out': { path: join(temporaryDirectory('host'), 'missing') } });
+  expect(await outputOf('echo a >/work/b; mkdir /work/c; echo $?; cat /work/b', files)).toBe('0 a');
 });

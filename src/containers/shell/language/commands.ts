@@ -90,7 +90,9 @@ export async function runCommand(
   const declared = isDeclaration
     ? await expandDeclared(node.args, { ...scope, isDeclaration })
     : null;
-  const words = declared ? [node.name!.text] : await expandFields(given.map(wordOf), scope);
+  const words = declared
+    ? [node.name!.text]
+    : await expandFields(given.map(wordOf), { ...scope, isLogged: echoesToLog(node, context) });
   const assignments = node.prefix.filter((it) => it.type === 'Assignment');
   const outer: Hidden = new Map(assignments.map(({ name }) => [name, shell.variables.get(name)]));
   for (const each of assignments) {
@@ -122,6 +124,11 @@ export async function runCommand(
   if (status === null || isDeclaration) shell.variables.delete('_');
   else shell.variables.set('_', { items: itemsOf([words.at(-1) ?? '']) });
   return status ?? 1;
+}
+
+function echoesToLog({ name, redirects }: Bash.Command, { shell, log }: Context): boolean {
+  const isEcho = name?.text === 'echo' && !shell.functions.has('echo') && redirects.length === 0;
+  return isEcho && log !== undefined && shell.streams.get(1)?.write === log;
 }
 
 /** Returns false if the variable is readonly. */

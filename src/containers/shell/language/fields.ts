@@ -9,12 +9,11 @@ import { DEFAULT_IFS, lookUp } from './variables.ts';
 
 /**
  * A part of an expanded word. `literal` text may have wildcards, `expanded` text is also split, and `quoted` text is
- * neither. The items of a list such as `$@` have a `break` between them in quotes, and otherwise a `gap`, or `glue`
- * for a space that is not split. Where a word is not split, those three stand for their text.
- * `none` is a quoted list without items.
+ * neither. The items of a list such as `$@` have a `break` between them in quotes, and otherwise a `gap`.
+ * Where a word is not split, those two stand for their text. `none` is a quoted list without items.
  */
 export type Piece = {
-  readonly kind: 'quoted' | 'literal' | 'expanded' | 'break' | 'gap' | 'glue' | 'none';
+  readonly kind: 'quoted' | 'literal' | 'expanded' | 'break' | 'gap' | 'none';
   readonly text: string;
 };
 
@@ -39,8 +38,12 @@ export function ifsOf({ shell }: Context): string {
   return lookUp(shell, 'IFS') ?? DEFAULT_IFS;
 }
 
-/** Returns the arguments that the pieces of one word stand for. */
-export async function fieldsOf(pieces: readonly Piece[], context: Context): Promise<string[]> {
+/** Returns the arguments that the pieces of one word stand for. `isLogged` says that they only go to the container's log. */
+export async function fieldsOf(
+  pieces: readonly Piece[],
+  context: Context,
+  isLogged: boolean = false,
+): Promise<string[]> {
   const fields: string[] = [];
   const ifs = ifsOf(context);
   const isSplit = pieces.some((it) => it.kind === 'expanded');
@@ -50,7 +53,7 @@ export async function fieldsOf(pieces: readonly Piece[], context: Context): Prom
       textOf(field).length <= PATTERN_CHARS_MAX / 2 &&
       field.some(({ kind, text }) => kind !== 'quoted' && /[*?[]/.test(text));
     const pattern = mayBeGlob ? patternOf(field) : '';
-    const paths = hasWildcard(pattern) ? await findPaths(pattern, context) : null;
+    const paths = hasWildcard(pattern) ? await findPaths(pattern, context, isLogged) : null;
     if (paths?.length || (paths && context.shell.options.has('nullglob')))
       for (const path of paths) fields.push(path);
     else fields.push(textOf(field));
@@ -88,7 +91,6 @@ export function split(pieces: readonly Piece[], ifs: string): Piece[][] {
   for (const piece of pieces) {
     const { kind } = piece;
     if (kind === 'quoted' || kind === 'literal') append(piece);
-    else if (kind === 'glue') append({ kind: 'quoted', text: ' ' });
     else if (kind === 'break' || (kind === 'gap' && ifs === '')) {
       if (field !== null) end();
     } else
@@ -108,19 +110,19 @@ export function isBlank(character: string): boolean {
   return /^[ \t-\r]$/.test(character);
 }
 
-/** Refuses a pattern that would also find files of the real image. */
-function checkDirectory(components: readonly string[], context: Context): void {
+/** Returns whether a pattern would also find files of the real image. */
+function findsImageFiles(components: readonly string[], context: Context): boolean {
   let directory = '';
   for (const component of components) {
     const glob = new Glob(component);
-    if (glob.literal !== null) directory += `${glob.literal}/`;
-    else if (mayMatchImageFile(directory, (it) => glob.matches(it), context))
-      throw unsupported(components.join('/'));
-    else return;
+    if (glob.literal === null)
+      return mayMatchImageFile(directory, (it) => glob.matches(it), context);
+    directory += `${glob.literal}/`;
   }
+  return false;
 }
 
-async function findPaths(pattern: string, context: Context): Promise<string[]> {
+async function findPaths(pattern: string, context: Context, isLogged: boolean): Promise<string[]> {
   const { machine, directory, signal } = context;
   const { paths } = machine.files;
   const namesIn = (prefix: string): Set<string> => {
@@ -129,7 +131,12 @@ async function findPaths(pattern: string, context: Context): Promise<string[]> {
     return new Set(inside.map((it) => it.slice(root.length).split('/', 1)[0]!));
   };
   const components = pattern.split('/');
-  checkDirectory(components, context);
+  if (findsImageFiles(components, context)) {
+    // A banner such as `echo *** done ***` is harmless, whatever it prints.
+    if (!isLogged) throw unsupported(pattern);
+    context.log?.(`odradek: in the real image, the unquoted ${pattern} prints names of files\n`);
+    return [];
+  }
   let found = [''];
   for (const [at, component] of components.entries()) {
     const isLast = at === components.length - 1;

@@ -3,7 +3,7 @@ import type * as Bash from 'unbash';
 import { checkSize, pace } from '../limits.ts';
 import { unsupported } from '../process.ts';
 import { keyOf } from './arithmetic.ts';
-import { ifsOf, type Piece, patternOf, textOf } from './fields.ts';
+import { ifsOf, type Piece, patternOf, split, textOf } from './fields.ts';
 import { Glob, type Span } from './glob.ts';
 import type { Context } from './shell-state.ts';
 import { assign, entriesOf, lookUp, NAME, unsetError } from './variables.ts';
@@ -17,6 +17,8 @@ export type Operands = {
   readonly isQuoted: boolean;
   readonly isDeclaration: boolean;
   readonly isInDocument: boolean;
+  /** Whether the word is going to be split into fields. */
+  readonly isSplit: boolean;
   expand(word: Bash.Word, isQuoted: boolean): Promise<Piece[]>;
   calculate(word: Bash.Word): Promise<bigint>;
 };
@@ -25,6 +27,7 @@ export type Operands = {
 type Target = { readonly name: string; readonly key?: string; readonly list?: string };
 type Entry = readonly [key: string, value: string];
 
+const LIST = /\$(?:@|\{(?:@|\w+\[@\]))/;
 const SURROGATE = /[\ud800-\udbff]/;
 
 export async function expandParameter(part: Parameter, operands: Operands): Promise<Piece[]> {
@@ -106,10 +109,10 @@ function joined(
     return joinedInDocument(texts, separator, target, part);
   if (isQuoted && list === '*') return [{ kind, text: texts.join(separator) }];
   if (isQuoted && texts.length === 0) return [{ kind: 'none', text: '' }];
-  // With an empty `IFS`, Bash joins the shortened items of an array with spaces, and cannot split them again.
-  const isGlued =
-    part.operation?.type === 'Remove' && target.name !== list && ifsOf(operands.context) === '';
-  const between: Piece = { kind: isQuoted ? 'break' : isGlued ? 'glue' : 'gap', text: separator };
+  // With an empty `IFS`, Bash joins the shortened items of an array, and leaks its internal quote character into them.
+  const isShortened = part.operation?.type === 'Remove' && target.name !== list;
+  if (isShortened && !isQuoted && ifsOf(operands.context) === '') throw unsupported(part.text);
+  const between: Piece = { kind: isQuoted ? 'break' : 'gap', text: separator };
   return texts.flatMap((text, at): Piece[] => [...(at > 0 ? [between] : []), { kind, text }]);
 }
 
@@ -155,9 +158,28 @@ async function useOperand(
     assign(operands.context.shell, name, textOf(pieces), key);
     return [{ kind: operands.isQuoted ? 'quoted' : 'expanded', text: textOf(pieces) }];
   }
-  return pieces
+  const expanded = pieces
     .filter(({ kind }) => kind !== 'none')
-    .map((it) => (it.kind === 'literal' ? { ...it, kind: 'expanded' } : it));
+    .map((it): Piece => (it.kind === 'literal' ? { ...it, kind: 'expanded' } : it));
+  if (!operands.isSplit || operands.isQuoted) return expanded;
+  return splitOperand(expanded, operand, ifsOf(operands.context));
+}
+
+/**
+ * Bash splits the word of `${NAME:+word}` by itself if it has a list such as `$@`, which drops the separators at its ends.
+ * The fields of an unquoted list are then joined with spaces, and split again.
+ */
+function splitOperand(pieces: Piece[], { parts = [] }: Bash.Word, ifs: string): Piece[] {
+  const lists = parts.filter(
+    ({ type, text }) => !/^(?:Literal|Single|AnsiC|Command|Arith)/.test(type) && LIST.test(text),
+  );
+  const isQuoted = lists.some(({ type }) => type === 'DoubleQuoted');
+  if (ifs === '' || lists.length === 0 || (!isQuoted && ifs.startsWith(' '))) return pieces;
+  const between: Piece = { kind: isQuoted ? 'break' : 'expanded', text: ' ' };
+  return split(pieces, ifs).flatMap((field, at): Piece[] => [
+    ...(at > 0 ? [between] : []),
+    ...(field.length > 0 ? field : [{ kind: 'quoted', text: '' } as const]),
+  ]);
 }
 
 async function slice(

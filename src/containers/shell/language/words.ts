@@ -19,6 +19,10 @@ export type Scope = Context & {
   readonly isInDocument?: boolean;
   /** True for the arguments of `export` and its kin. */
   readonly isDeclaration?: boolean;
+  /** True for a word that is going to be split into fields. */
+  readonly isSplit?: boolean;
+  /** True for the arguments of an `echo` into the container's log. */
+  readonly isLogged?: boolean;
 };
 
 type Word = Pick<Bash.Word, 'parts' | 'text' | 'value'>;
@@ -33,8 +37,11 @@ export async function expandFields(words: readonly Bash.Word[], scope: Scope): P
     if (texts !== null) scope.startup?.onStep({ kind: 'syntax', node: word });
     for (const text of texts ?? [null]) {
       await pace(scope.signal);
-      const pieces = await expandPieces(text === null ? word : parseWord(text), scope);
-      for (const field of await fieldsOf(pieces, scope)) {
+      const pieces = await expandPieces(text === null ? word : parseWord(text), {
+        ...scope,
+        isSplit: true,
+      });
+      for (const field of await fieldsOf(pieces, scope, scope.isLogged)) {
         size += field.length;
         checkSize(size, fields.push(field));
       }
@@ -243,13 +250,14 @@ function leavesQuoteOpen({ operation }: Parameter): boolean {
 }
 
 function expandVariable(part: Parameter, isQuoted: boolean, scope: Scope): Promise<Piece[]> {
-  const { isInDocument = false, isDeclaration = false } = scope;
+  const { isInDocument = false, isDeclaration = false, isSplit = false } = scope;
   if (isQuoted && !isInDocument && leavesQuoteOpen(part)) throw unsupported(part.text);
   return expandParameter(part, {
     isDeclaration,
     context: scope,
     isQuoted,
     isInDocument,
+    isSplit,
     expand: (word, inQuotes) =>
       inQuotes
         ? expandParts(

@@ -152,6 +152,7 @@ export const WORDS: Generator = {
     ': >a; IFS=:; echo [[:alpha:]] $e[[:alpha:]]',
     'set -- a b; l=(a b); IFS=; export v=${*/x} w=$* x=${*:-x} y=${l[*]}; u=${*/x}; echo "$v|$w|$x|$y|$u"',
     `x='*.json'; echo "\${x//*'*'/Z}"; set -- a '' 'b  c'; cat <<E\n$* \${*^} $@ \${u:-$'\\t'"\\a"}\nE`,
+    `set -- a b; for IFS in ' ' ', ' ,; do printf '<%s>' [\${1:+$@x }] [\${1:+ x$@}] [\${1:+"$@"x }] [\${u:-$@x,}]; done`,
     'PW=abc; echo SCRAM-SHA-256=[password=$PW]',
     'x="a b"; printf "[%s]" ${u:-"$x" c} ${x:+--name "$x"} ~/a {a,"b c"}{01..2}',
     'declare -A t=([orders]=3 [payments]=1 [a]=2 [é]=4); echo "${!t[@]}" "${t[@]}"',
