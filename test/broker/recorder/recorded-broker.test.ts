@@ -10,6 +10,7 @@ import { UnreplayedRequests } from '../../../src/broker/recorder/unreplayed-requ
 import { Client } from '../../../src/client/client.ts';
 import { GroupMember } from '../../../src/client/group/group-member.ts';
 import { startBroker } from '../../../src/index.ts';
+import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { findScramMechanism, scramCredential } from '../../../src/protocol/sasl/scram-mechanism.ts';
 import { openRecording, startTestBroker, startTestCluster } from '../../../src/testing/index.ts';
 import { runCommand } from '../../cli/run-command.ts';
@@ -116,7 +117,13 @@ describe('a replay matches the recording', () => {
     const request = produceRequest('orders', 0, batchOf(['c']));
     // Keep the thread pool busy, so that the last events are written late.
     const others = Array.from({ length: 8 }, () => hashPassword('a', 'b', 300_000, 32, 'sha512'));
-    await expect(client.request('Produce', PRODUCE_BY_NAME, request)).rejects.toThrow('closed');
+    // The refusal races with the halt, which closes the connection.
+    await client.request('Produce', PRODUCE_BY_NAME, request).then(
+      ({ responses }) =>
+        expect(responses[0]!.partitionResponses[0]!.errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR),
+      ({ message }) => expect(message).toContain('closed'),
+    );
+    await client.closed;
     await fault.hit();
     await kafka.stop();
     const recording = openRecording(record);
