@@ -44,7 +44,7 @@ const GAPS: readonly Gap[] = [
       ),
     advice:
       'read their output with --inject redeliver,secondMember. ' +
-      'If they still fail when they wait 15 s for a result, suspect the consumer',
+      'If they pass twice in a row without a fault, but fail here even when they wait 15 s for a result, suspect the consumer',
   },
   {
     id: 'afterFailedWrite',
