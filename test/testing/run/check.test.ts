@@ -395,6 +395,11 @@ it("withholds only the supposed input and the blamed group's records to tell a t
   expect(starving.targets![0]!.map(({ position }) => position)).toEqual([1, 1, 0]);
 });
 
+it('the run without deliveries withholds the records for longer than the command takes', async () => {
+  const { plans } = await judge(never, { ...PARALLEL, durationMs: 500 });
+  expect(plans[0]!.form!.stallMs).toBeGreaterThan(500);
+});
+
 it('a finding that fails the check needs no control run', async () => {
   const { plans } = await judge(() => ({ ...fails, risk: 'commitSkipped' }), {
     kinds: ['redeliver'],

@@ -247,12 +247,13 @@ it("the finding for a stuck consumer names its own group's bad record", () => {
 it('only a repeat that makes an uncertain output certain teaches the check something', () => {
   const lessons = [OUTPUT, { ...OUTPUT, hasBusyInput: false }].map((output) => {
     const { baseline } = knowledgeOf({ writers: [FEEDER, output] });
+    const isOutput = baseline.usual()[0]![1]!.isOutput;
     baseline.learnFromRepeat(trialOf(COPIED).traffic);
-    return [baseline.hasLearned, baseline.roleOf(0, output).certainty];
+    return [isOutput, baseline.hasLearned, baseline.roleOf(0, output).certainty];
   });
   expect(lessons).toEqual([
-    [false, 'certain'],
-    [true, 'certain'],
+    [true, false, 'certain'],
+    [false, true, 'certain'],
   ]);
 });
 
