@@ -14,8 +14,8 @@ import { TcpClient } from '../support/tcp-client.ts';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { runCommand } from './run-command.ts';
 
-/** A command line, the changes that it makes, and a part of its output or its error. */
-type Row = [line: string, changes: string, said?: string];
+/** A command line, the changes that it makes, a part of its output or its error, and what it must not say. */
+type Row = [line: string, changes: string, said?: string, unsaid?: string];
 
 const NOTHING = '';
 const MEMBER = { memberId: 'member', memberEpoch: 0, rebalanceTimeoutMs: 3_600_000 };
@@ -49,17 +49,19 @@ let snapshot: Awaited<ReturnType<typeof kafka.snapshot>>;
 let connection: TcpClient;
 let before: Map<string, string>;
 
-/** Returns the output or the error of a command. What follows ` <<< ` is its input. */
+/** Returns the output of a command, and then its error. What follows ` <<< ` is its input. */
 async function run(text: string): Promise<string> {
   const [line = '', input = ''] = text.split(' <<< ');
   const given = line.split(' ').map((it) => (it in FILES ? join(directory, it) : it));
   const words = [...given, '--bootstrap-server', kafka.bootstrapServers];
-  const said = await runCommand(words, [Buffer.from(input)], runCommandLine).then(
-    ({ stdout, stderr }) => stdout.toString() + stderr,
-    (error: Error) => error.message,
+  let failure = '';
+  const { stdout, stderr } = await runCommand(words, [Buffer.from(input)], (all) =>
+    runCommandLine(all).catch((error: Error) => {
+      failure = error.message;
+    }),
   );
   process.exitCode = undefined;
-  return said;
+  return stdout.toString() + stderr + failure;
 }
 
 /** Returns the first offset of each partition, each group with its offsets, and each ACL. */
@@ -138,7 +140,7 @@ afterAll(async () => {
   await kafka.stop();
 });
 
-async function check(...[line, expected, said = '']: Row): Promise<void> {
+async function check(...[line, expected, said = '', unsaid]: Row): Promise<void> {
   const output = await run(line);
   const after = await stateOf();
   const changes = [...new Set([...before.keys(), ...after.keys()])]
@@ -147,6 +149,7 @@ async function check(...[line, expected, said = '']: Row): Promise<void> {
   if (changes.length > 0) await kafka.restore(snapshot).then(joinActiveGroups);
   expect(changes.sort(), output).toEqual(expected.split(' ').filter(Boolean).sort());
   expect(output).toContain(said);
+  if (unsaid !== undefined) expect(output).not.toContain(unsaid);
 }
 
 const RECORDS = 'topics delete-records';
@@ -185,6 +188,9 @@ it.each<Row>([
   ['kafka-topics --delete --topic order,rders --if-exists', NOTHING],
   ['kafka-topics --delete --topic orders-.*,shared-changelog', '-orders-eu-0 -shared-changelog-0'],
   ['kafka-topics --delete --topic=', NOTHING],
+  ['kafka-topics --list', NOTHING, '__consumer_offsets'],
+  ['kafka-topics --list --exclude-internal', NOTHING, 'orders', '__'],
+  ['kafka-topics --describe --exclude-internal', NOTHING, 'orders', '__'],
   ['kafka-topics --delete --if-exists', NOTHING, 'Missing required argument "[topic]"'],
   ['kafka-topics --delete --list --topic lines', NOTHING, 'exactly one action'],
 ])('%s changes "%s"', check);
@@ -202,7 +208,7 @@ it.each<Row>([
   [`${RESET} idle --all-topics --to-earliest --execute --json`, ALL_IDLE('0'), '"done":true'],
   [`${RESET} other --all-topics --shift-by 1 --execute`, 'other/orders-0=3'],
   [`${RESET} other --all-topics --shift-by 0 --execute`, NOTHING, 'NEW-OFFSET'],
-  [`${RESET} other --all-topics --to-offset 0 --execute`, 'other/orders-0=0'],
+  [`${RESET} other --all-topics --to-offset 0 --execute`, 'other/orders-0=0', 'other', 'the log'],
   [`${RESET} other --all-topics --to-offset 5 --execute`, 'other/orders-0=4', 'after the log end'],
   [`${RESET} other --all-topics --shift-by -3 --execute`, 'other/orders-0=0', 'before the log'],
   [`${RESET} other --all-topics --to-datetime 100000 --execute`, 'other/orders-0=0'],
@@ -221,6 +227,7 @@ it.each<Row>([
   [`${RESET} idle --from-file own.csv --all-topics --execute`, NOTHING, 'cannot be combined'],
   [`${RESET} idle --from-file beyond.csv --execute`, NOTHING, 'has no partition 2'],
   [`${RESET} idel --topic lines --to-latest`, NOTHING, 'would create it. Did you mean idle?'],
+  [`${RESET} wrokers --share --topic lines --to-latest`, NOTHING, 'would create it'],
   [`${RESET} workers --topic lines --to-latest`, NOTHING, 'dry run'],
   [`${RESET} workers --topic lines --to-latest --execute`, 'workers/lines-0=3'],
   [`${RESET_TOOL} --group idle --all-topics --to-earliest`, NOTHING, 'No action will be'],
@@ -244,7 +251,8 @@ const APP = '-app -app/lines-0 -app/orders-0';
 
 it.each<Row>([
   ['groups delete other', OTHER],
-  ['groups delete busy other', OTHER, 'busy still has members'],
+  ['groups delete busy other', OTHER, 'busy still has members', 'deleted busy'],
+  ['groups delete typo other', OTHER, 'deleted other', 'deleted typo'],
   ['groups delete', NOTHING, 'specify a group id'],
   ['groups delete other --all-groups', NOTHING, 'not both'],
   ['groups delete --all-groups', `${OTHER} ${IDLE} ${WORKERS} ${APP}`, 'live still has members'],
@@ -294,7 +302,12 @@ it.each<Row>([
   [`${RESET} app ${REWIND} ${ONE_TOPIC}`, NOTHING, 'requires --execute'],
   [`${RESET} app --all-input-topics ${INTERNAL} --execute`, NOTHING, 'exactly one of'],
   [`${RESET} live --topic lines --to-earliest ${INTERNAL} --execute`, NOTHING, 'is active'],
-  ['kafka-streams-groups --delete --group app', APP],
+  ['kafka-streams-groups --delete --group app', APP, 'was successful', 'internal topics'],
+  [
+    `kafka-streams-groups --delete --group app ${INTERNAL}`,
+    `${APP} ${CHANGELOGS}`,
+    "'shared-changelog' is not inferred as internal",
+  ],
   [`kafka-streams-groups --delete --all-groups ${INTERNAL}`, `${APP} ${CHANGELOGS}`, 'not EMPTY'],
   [`${STREAMS_RESET} --group app ${REWIND} --execute`, 'app/lines-0=0'],
   [`${STREAMS_RESET} --group app ${REWIND} ${INTERNAL} --execute`, `app/lines-0=0 ${CHANGELOGS}`],

@@ -7,6 +7,7 @@ import { RangeReader } from '../../src/client/copy/topic-ranges.ts';
 import type { Range } from '../../src/client/partition-offsets.ts';
 import { partitionOfKey } from '../../src/client/producer/partitioner.ts';
 import { Producer } from '../../src/client/producer/producer.ts';
+import { RetryBudget } from '../../src/client/retries.ts';
 import { compareByKey } from '../../src/mirror/compare-keys.ts';
 import { RecordMapper } from '../../src/mirror/record-mapper.ts';
 import { withSchemaId } from '../../src/schema/core/schema-id.ts';
@@ -120,6 +121,27 @@ describe('a copy', () => {
     await expect(mirror('replaced')).rejects.toThrow(
       /the copy of replaced is incomplete: .* was deleted and recreated/,
     );
+  });
+
+  it('waits for a source that ends too early, and fails if it stays truncated', async () => {
+    await write(source, 'short', 'a=1 b=2');
+    const topic = await source.client.getTopic('short', false);
+    const read = async (end: number): Promise<number[]> => {
+      const range = { topic: 'short', partition: 0, start: 0, end };
+      const offsets: number[] = [];
+      for await (const { offset } of new RangeReader(source.client, topic, [range]).records())
+        offsets.push(offset);
+      return offsets;
+    };
+    const spentMs = vi.spyOn(RetryBudget.prototype, 'spentMs', 'get').mockReturnValue(0);
+    onTestFinished(() => spentMs.mockRestore());
+    const reading = read(3);
+    await expect.poll(() => spentMs).toHaveBeenCalled();
+    await write(source, 'short', 'c=3');
+    expect(await reading).toEqual([0, 1, 2]);
+
+    spentMs.mockReturnValue(Infinity);
+    await expect(read(4)).rejects.toThrow('short-0 was truncated: it ends before offset 4');
   });
 
   it('warns that rewritten schema ids move keys, and moves them with --repartition', async () => {

@@ -110,6 +110,31 @@ it('also takes the data volumes of a broker that it does not recognize, and of a
   expect(textFor(true).match(/\w+(?=": !override)/g)).toEqual(['a', 'b', 'c']);
 });
 
+it.each([
+  [
+    'a set-up container that keeps its image',
+    { image: CONFLUENT, command: 'zookeeper-shell' },
+    true,
+  ],
+  ['a replaced set-up container', { image: CONFLUENT, command: 'kafka-topics --list' }, false],
+  ['a Connect worker', { build: '.', environment: { CONNECT_GROUP_ID: 'workers' } }, false],
+  ["Odradek's own image", { image: 'odradek' }, false],
+])("decides whether down keeps a volume at Kafka's path in %s", (_, service, isKept) => {
+  const { textFor } = plan({
+    kafka: { image: CONFLUENT },
+    connect: { ...service, depends_on: ['kafka'], volumes: ['data:/var/lib/kafka/data'] },
+  });
+  expect(textFor(true).includes('"data": !override {external: true}')).toBe(isKept);
+});
+
+it("does not take a helper's anonymous volume for the broker's", () => {
+  const { textFor } = plan({
+    kafka: { image: CONFLUENT, volumes: ['/var/lib/kafka/data'] },
+    helper: { image: 'busybox', command: 'ls /cache', volumes: ['/cache'] },
+  });
+  expect(parse(textFor(false)).services.helper?.volumes).toBeUndefined();
+});
+
 it("repeats no secret, and applies --pull only to the file's own images", () => {
   const text = plan(SHARING).textFor(false, 'always');
   expect(text).not.toContain('hunter2');

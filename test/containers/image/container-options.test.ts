@@ -187,6 +187,25 @@ describe('mounted files', () => {
     expect(config.unknownKeys).toEqual([]);
     expect(configOf({}, { ...files, [server]: '' }).int('num.partitions')).toBe(1);
   });
+
+  it('mounted files apply in the order of their names, however the directory lists them', () => {
+    const files = {
+      '/mnt/shared/config/b.properties': 'num.partitions=3',
+      '/mnt/shared/config/a.properties': 'num.partitions=2',
+    };
+    expect(configOf({}, files).int('num.partitions')).toBe(3);
+  });
+
+  it('mounted files with another extension are not read', () => {
+    const files = { '/mnt/shared/config/server.properties.bak': 'num.partitions=2' };
+    expect(configOf({}, files).int('num.partitions')).toBe(1);
+  });
+
+  it('several mounted files do not bring back the ZooKeeper variables', () => {
+    const files = { '/mnt/shared/config/a.properties': '', '/mnt/shared/config/b.properties': '' };
+    const properties = propertiesOf({ KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181' }, files);
+    expect([...properties.keys()].filter((key) => key.includes('zookeeper'))).toEqual([]);
+  });
 });
 
 describe('errors', () => {

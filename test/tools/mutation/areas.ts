@@ -106,7 +106,7 @@ export const AREAS: readonly Area[] = [
     tests: oneOf(
       /^test\/cli\/(admin-commands|commands|destructive-|dry-runs|kafka-tools|partitions|resend)/,
       /^test\/cli\/((share-|streams-)?group|schemas\.|schema-deletion)/,
-      /^test\/cli\/(consume|produce|record-|input-lines|share-consume|exact-exports)/,
+      /^test\/cli\/(consume|produce|record-|input-lines|share-consume|exact-exports|verify-copy)/,
     ),
   },
   {
