@@ -44,7 +44,10 @@ async function start(image: string, variables: Variables, options: Options = {})
     },
     { warn: (text, kind) => void (kind === 'note' || warnings.push(text)) },
   );
-  for (const [path, text] of Object.entries(files)) container.files.write(path, Buffer.from(text));
+  for (const [path, text] of Object.entries(files)) {
+    container.files.write(path, Buffer.from(text));
+    container.files.setMode(path, 'executable');
+  }
   await container.start();
   await container.untilServing();
   const listeners = [...container.ports.endpoints].filter(([, { kind }]) => kind === 'kafka');
