@@ -45,6 +45,7 @@ it.each([
   ['echo 9007199254740993 | jq .', 'above 2^53'],
   [`echo € | sed 's/a*/-/g'`, 'between the bytes of a character'],
   [String.raw`echo aaa | grep -E '(^a)+\1'`, 'a back-reference and a repeated anchor'],
+  [String.raw`echo a€ | sed -E "s/(\\'\\w){0,2}./\\1/"`, 'a repeated anchor on text outside ASCII'],
   [String.raw`echo a | sed 's/a/\U&/'`, String.raw`sed s/a/\U&/`],
 ])('the interpreter refuses the costly or inexact script %#', async (script, reason) => {
   expect(await interpret(script, INTERPRETER)).toEqual({

@@ -108,13 +108,14 @@ export async function runCommand(
   const work = async (): Promise<number> => {
     if (words.length === 0) return substitutionStatus;
     restore(shell.variables, assigned);
-    const inner = { ...refreshed(context), environment: exportedVariables(shell) };
+    const forkedCommand = context.forkedCommand === node ? node : undefined;
+    const inner = { ...refreshed(context), environment: exportedVariables(shell), forkedCommand };
     const status = await reportingErrors(inner, async () => {
       if (declared === null) return runWords(words, inner, programs);
       inner.startup?.onStep({ kind: 'command', words });
       return runDeclaration(words[0]!, declared, inner);
     });
-    if (shell.jump !== 'exit') dropTemporaries(outer, shell);
+    if (shell.jump !== 'exit' && forkedCommand === undefined) dropTemporaries(outer, shell);
     return status;
   };
   const keeps = (): boolean =>
@@ -204,6 +205,7 @@ async function runFunction(
   // The `EXIT` trap sees the variables of the function that has called `exit`.
   if (shell.jump === 'exit') return status;
   land(shell, 'return');
+  if (context.forkedCommand !== undefined && shell.jump !== 'errexit') return status;
   restore(shell.variables, shell.calls.pop()!.hidden);
   if (shell.jump !== 'errexit' || (shell.hasFailedInText && !context.isForked))
     shell.args = callerArgs;

@@ -148,7 +148,8 @@ export async function run(node: Node, context: Context, checks: boolean = true):
 
 /** Runs a job or a part of a pipeline. A simple command or a subshell is then the process itself, so it fires no trap. */
 function runForked(node: Node, context: Context): Promise<number> {
-  if (node.type === 'Command') return run(node, { ...context, isForked: false }, false);
+  if (node.type === 'Command')
+    return run(node, { ...context, isForked: false, forkedCommand: node }, false);
   // `break` in a compound command does not see the loops around the pipeline.
   return run(node, { ...context, loopCount: 0 }, node.type !== 'Subshell');
 }

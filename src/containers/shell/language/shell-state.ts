@@ -95,6 +95,8 @@ export type Context = Process & {
   readonly canReturn: boolean;
   /** True in a forked compound command, until it runs a text, as `eval` and `$(…)` do. */
   readonly isForked?: boolean;
+  /** The simple command that is a whole job or part of a pipeline. Its variables and parameters last until the `EXIT` trap. */
+  readonly forkedCommand?: Bash.Command | undefined;
   readonly isInExitTrap: boolean;
 };
 

@@ -4,8 +4,9 @@
  *
  * A state is `2 * index` of an instruction, plus 1 if an assertion has held at this position.
  */
+import { NeedsDockerError } from '../../errors.ts';
 import { characterAt, characterBefore } from './charset.ts';
-import { type PatternCode, STATE_BITS_MAX, tooComplex } from './pattern-code.ts';
+import { type Instruction, type PatternCode, STATE_BITS_MAX, tooComplex } from './pattern-code.ts';
 import type { Work } from './tool.ts';
 
 export type Span = { readonly start: number; readonly end: number };
@@ -52,6 +53,7 @@ class Divider {
   private readonly text: string;
   private readonly ending: string;
   private readonly span: Span;
+  private readonly isAscii: boolean;
   private readonly stateCount: number;
   /** A bit for each state at each position of the match. */
   private readonly marks: Uint8Array;
@@ -62,6 +64,7 @@ class Divider {
     this.text = text;
     this.ending = ending;
     this.span = span;
+    this.isAscii = /^\p{ASCII}*$/u.test(text.slice(span.start, span.end));
     this.stateCount = 2 * pattern.code.length + 2;
     const bitCount = this.stateCount * (span.end - span.start + 1);
     if (bitCount > STATE_BITS_MAX) throw tooComplex();
@@ -131,12 +134,26 @@ class Divider {
         else if (registers[register - 1]! < position) settled = [...registers];
         else if (isOptional && settled[register - 1] !== -1) registers = [...settled];
       }
+      if (instruction.op === 'assertion') this.checkAssertion(instruction, position);
       passed.add(state);
       const [first, second] = this.waysFrom(state, position);
       if (first === undefined) return 'lost';
       state = second !== undefined && passed.has(first) ? second : first;
     }
     return registers;
+  }
+
+  /** In a match with characters of several bytes, the library's groups show a false assertion in no regular way. */
+  private checkAssertion(
+    { holds }: Extract<Instruction, { op: 'assertion' }>,
+    position: number,
+  ): void {
+    const { text, pattern } = this;
+    if (pattern.use !== 'groups' || this.isAscii) return;
+    if (!holds(characterBefore(text, position), characterAt(text, position) || this.ending))
+      throw new NeedsDockerError(
+        "it uses a regular expression with a repeated anchor on text outside ASCII, on which GNU's programs have a bug",
+      );
   }
 
   private waysFrom(state: number, position: number): number[] {

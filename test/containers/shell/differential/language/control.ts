@@ -100,6 +100,7 @@ export const CONTROL: Generator = {
       'echo end $? $v',
     ].join('\n'),
   examples: [
+    `f() { trap 'echo $v $w $#' EXIT; local w=l; }; v=t f a | cat; v=t f a & wait; { v=t f a; } | cat`,
     `set -e; f() { trap 'echo $v' EXIT; local v=l; false; }; f | cat; { f; } | cat`,
     `for i in 1; do { break; echo a; } | cat; eval 'break; echo b' | cat; done`,
     `set -E; trap 'echo err' ERR; ( (exit 3) ); ( false )`,
