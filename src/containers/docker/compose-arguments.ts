@@ -89,6 +89,11 @@ function parseCommand(command: string, words: Words): Omit<ComposeArguments, 'op
   const tokens = /^(?:run|exec)$/.test(command)
     ? [...own.tokens, own.positional ?? []].flat()
     : all;
+  const misplaced = tokens.find(
+    (it) => it.kind === 'option' && entriesOf(OWN_OPTIONS).some(({ name }) => name === it.name),
+  );
+  if (misplaced?.kind === 'option')
+    throw new UserError(`${misplaced.rawName} must come before ${command}`);
   const pulls = tokens.flatMap((it) =>
     it.kind === 'option' && /^(?:pull|policy)$/.test(it.name) && known.includes(`${it.name}=`)
       ? /^(?:always|missing|never|build)$/.test(it.value ?? '')

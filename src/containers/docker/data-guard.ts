@@ -95,7 +95,7 @@ export function guardData(
     return removesOrphans && mayBeKafka(container);
   };
   const real = containers.filter((it) => !it.isOurs && isAtRisk(it));
-  if (real.length > 0) throw realContainersError(command, real, project, plans);
+  if (real.length > 0) throw realContainersError(args, real, project, plans);
   if (startsContainers(args)) refuseRunningBroker(command, plans, containers);
   if (deletesVolumes(args)) refuseRealVolumes(command, affected, plans);
   if (args.services === null && project.hasNameVariable && needsValidFiles(args, project))
@@ -189,23 +189,33 @@ function refuseScaling(
 }
 
 function realContainersError(
-  command: string,
+  args: ComposeArguments,
   containers: readonly ProjectContainer[],
   project: ComposeProject,
   plans: readonly ServicePlan[],
 ): UserError {
+  const { command } = args;
+  const harm = entersContainers(args) ? 'enter' : 'change or remove';
+  const keeps = plans.flatMap(({ name }) =>
+    containers.some((it) => it.service === name) ? `--keep ${name}` : [],
+  );
   const named = plans.find(({ containerName }) => containerName !== '');
   const beside = `run docker compose stop, and then use another project: odradek compose -p ${project.name}-odradek up`;
   return new UserError(
     [
-      `${command} was not run, because it could change or remove containers that may hold real Kafka's data:`,
+      `${command} was not run, because it could ${harm} containers that may hold real Kafka's data:`,
       ...containers.map(({ name, image }) => `  ${name} (${image})`),
       'Choose one of these:',
       '- Remove them with docker compose down. Named volumes and bind mounts keep their data, and any other data is lost.',
       named === undefined
         ? `- Keep them: ${beside}`
         : `- Keep them: remove container_name, as in ${named.where}, ${beside}`,
-      '- Go on with real Kafka: use docker compose',
+      ...(keeps.length === 0
+        ? []
+        : [
+            `- If they are meant to keep their images: add ${keeps.join(' ')} before ${command}, as in every command`,
+          ]),
+      `- Go on with real Kafka: use docker compose ${command}`,
     ].join('\n'),
   );
 }

@@ -57,7 +57,10 @@ export function planProject(
   for (const [service, part] of parts) {
     if (part === null) continue;
     const isKept = kept.includes(service.name);
-    outcomes.set(service, isKept ? '--keep names it' : planReplacement(service, part, contents));
+    outcomes.set(
+      service,
+      isKept ? '--keep or ODRADEK_KEEP names it' : planReplacement(service, part, contents),
+    );
   }
   new StackPlan(all, parts, outcomes).settle();
   return all.map((service) => {

@@ -140,6 +140,11 @@ it('refuses to remove services whose names it cannot have validated', () => {
   expect(() => guardData(args, project, plans, [])).toThrow('cannot read its options');
 });
 
+it('names the ways out that fit the command', () => {
+  expect(() => guard('down', [REAL])).toThrow('add --keep kafka before down, as in every command');
+  expect(() => guard('exec kafka ls', [REAL])).toThrow(/could enter .*use docker compose exec$/s);
+});
+
 it('refuses to scale a replaced broker', () => {
   expect(() => guard('up --scale kafka=3', [])).toThrow('cannot scale the broker kafka');
   expect(() => guard('up --scale app=3', [])).not.toThrow();
@@ -164,6 +169,8 @@ it("separates the options of Odradek, of the project and of the container's comm
 it.each([
   ['--context=other up', 'unknown option --context'],
   ['--file', '--file needs a value'],
+  ['up -d --keep db', '--keep must come before up'],
+  ['down --image=a', '--image must come before down'],
 ])('refuses the command line %s', (line, message) => {
   expect(() => parseComposeArguments(line.split(' '))).toThrow(message);
 });

@@ -80,7 +80,10 @@ it('replaces one cluster although another stays real', () => {
   const other = broker('other', { KAFKA_ZOOKEEPER_CONNECT: 'zk:2181' });
   expect(plan({ ...STACK, zk: ZOOKEEPER, other }, {}, ['other']).outcomes).toEqual({
     ...{ zookeeper: STAND_IN, kafka: BROKER },
-    ...{ zk: 'kept: its broker other keeps its image', other: 'kept: --keep names it' },
+    ...{
+      zk: 'kept: its broker other keeps its image',
+      other: 'kept: --keep or ODRADEK_KEEP names it',
+    },
   });
 });
 
