@@ -112,9 +112,11 @@ export class RunningService {
     });
     this.isComplete = true;
     for (const problem of watch.problems.values()) settings.warn(problem);
-    if (watch.makesCertificates && this.files.hasChangedHostMount)
+    if (this.files.hasChangedHostMount)
       settings.warn(
-        'its certificates exist only in memory, so clients on the host cannot read them: create them with Docker',
+        watch.makesCertificates
+          ? 'its certificates exist only in memory, so clients on the host cannot read them: create them with Docker'
+          : 'its writes to a bind mount stay in memory, and do not reach the host: use odradek compose up if you need them there',
       );
     if (watch.hasRunClient) settings.setUps?.updateTopics();
     // Certificates are lost at a stop, so the container that makes them must run at each start.

@@ -288,6 +288,18 @@ it.each([
   },
 );
 
+it.each([
+  ['/out/a', true],
+  ['/tmp/a', false],
+])('a script that writes %s gets a warning about the host: %s', async (path, warns) => {
+  const init = { image, volumes: ['.:/out'], command: ['sh', '-c', `echo a >${path}`] };
+  const { output } = await resultOf(
+    odradek(project({ init }), 'run', '--compose', '--', process.execPath, '-v'),
+  );
+  expect(output).toContain(process.version);
+  expect(output.includes('do not reach the host')).toBe(warns);
+});
+
 it('`run` does not blame the broker for a failed set-up script', async () => {
   const directory = project({ init: { image, command: ['sh', '-c', 'exit 3'] } });
   const { output } = await resultOf(
