@@ -1,4 +1,5 @@
 /** Starts the worker thread of a service. */
+import { getHeapStatistics } from 'node:v8';
 import { Worker } from 'node:worker_threads';
 import type { FromWorker, Post, RunnerFailure, ToWorker, WorkerData } from './messages.ts';
 
@@ -9,7 +10,7 @@ export type RunnerOptions = WorkerData & {
   readonly entry: string;
   /** The limit of the service's heap. Default: Node's limit for a process. */
   readonly heapMegabytes?: number | undefined;
-  /** The limit of the heap's young generation. Default: V8's. */
+  /** The limit of the heap's young generation. Default: that of Node 20. */
   readonly youngMegabytes?: number;
 };
 
@@ -41,7 +42,7 @@ export function startServiceThread(
     workerData: { name, settings } satisfies WorkerData,
     resourceLimits: {
       maxOldGenerationSizeMb: heapMegabytes,
-      maxYoungGenerationSizeMb: youngMegabytes,
+      maxYoungGenerationSizeMb: youngMegabytes ?? usualYoungMegabytes(),
     },
     // Do not inherit Node options, such as `--input-type`, that are meant for the embedding program's entry file.
     execArgv: [],
@@ -54,6 +55,15 @@ export function startServiceThread(
     setReferenced: (isReferenced) => (isReferenced ? worker.ref() : worker.unref()),
     terminate: () => worker.terminate(),
   };
+}
+
+/**
+ * Returns the limit that Node 20 derives from the machine's memory. That of Node 24 is four times as high, and a busy
+ * Connect worker fills it with garbage, which adds a quarter to its memory.
+ */
+function usualYoungMegabytes(): number {
+  const semiSpaceMegabytes = getHeapStatistics().heap_size_limit / 2 ** 20 / 128;
+  return 3 * Math.min(Math.round(semiSpaceMegabytes) || 1, 16);
 }
 
 /** `error` may be null or not an Error, because a thread can throw any value. */
