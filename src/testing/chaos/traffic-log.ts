@@ -51,7 +51,8 @@ export class TrafficLog implements Trigger, OutputObserver {
   > = new Map();
   private readonly groups: RecentItems<Group> = new RecentItems(GROUPS_MAX);
   private readonly transactionalIds: Set<string> = new Set();
-  private readonly readTopics: Set<string> = new Set();
+  /** For each topic, the ids of the clients that have read it, and whether they have ever done so as members of a group. */
+  private readonly readTopics: Map<string, Map<string, boolean>> = new Map();
   private readonly starts: LatestStarts = new LatestStarts();
   private readonly gaps: Set<string> = new Set();
   private recordCount: number = 0;
@@ -75,8 +76,8 @@ export class TrafficLog implements Trigger, OutputObserver {
         ...this.faults.audit.progressOf(it.group, it.topic),
       };
     });
-    const others = [...this.readTopics].filter((topic) =>
-      readers.every((it) => it.topic !== topic),
+    const others = [...this.readTopics].flatMap(([topic, clients]) =>
+      [...clients.values()].includes(false) ? topic : [],
     );
     return {
       readers,
@@ -89,7 +90,7 @@ export class TrafficLog implements Trigger, OutputObserver {
         ...this.gaps,
         ...others.map(
           (it) =>
-            `the reader of ${it} gets no faults, because it is not a member of a consumer group`,
+            `a reader of ${it} gets no faults, because it is not a member of a consumer group`,
         ),
       ],
     };
@@ -159,15 +160,21 @@ export class TrafficLog implements Trigger, OutputObserver {
     if (fetched.length === 0 || !isApplication(seen)) return;
     for (const it of new Map(fetched.map((it) => [it.topic, it])).values()) {
       if (isInternalTopic(it.topic) || !this.hasRoom(this.readTopics)) continue;
-      this.readTopics.add(it.topic);
-      if (seen.api.key !== ApiKey.Fetch) continue;
-      for (const membership of findMemberships(
-        this.faults.events.brokers,
-        {},
-        { seen, fetched: [it] },
-      ))
-        this.addReader(seen, it, membership);
+      const memberships =
+        seen.api.key === ApiKey.Fetch
+          ? findMemberships(this.faults.events.brokers, {}, { seen, fetched: [it] })
+          : [];
+      this.noteRead(it.topic, seen.clientId ?? '', memberships.length > 0);
+      for (const membership of memberships) this.addReader(seen, it, membership);
     }
+  }
+
+  /** A member's Fetch can be answered after a rebalance has taken its partition, so one read as a member decides. */
+  private noteRead(topic: string, clientId: string, isMember: boolean): void {
+    const clients = this.readTopics.get(topic) ?? new Map<string, boolean>();
+    this.readTopics.set(topic, clients);
+    if (clients.has(clientId) || clients.size < STREAMS_MAX)
+      clients.set(clientId, isMember || clients.get(clientId) === true);
   }
 
   private addReader(

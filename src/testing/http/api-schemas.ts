@@ -151,7 +151,7 @@ const FAULT_SCHEMAS: Properties = {
       'The topics with a failed write that may have been given up',
     ),
     gaps: arrayOf(TEXT),
-    ungroupedTopics: described(arrayOf(TEXT), 'The topics that are read only outside groups'),
+    ungroupedTopics: described(arrayOf(TEXT), 'The topics that a client reads outside groups'),
     timeline: arrayOf(
       objectOf({
         type: { type: 'string', enum: STEP_TYPES },

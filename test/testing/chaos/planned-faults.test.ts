@@ -58,6 +58,7 @@ async function start(
   };
   return {
     api,
+    bootstrapServers,
     consumer,
     send,
     read,
@@ -187,6 +188,31 @@ it.each([
     await untilRepeated(2);
   }
   expect((await faults()).map((it) => it.isPartial)).toEqual([isPartial]);
+});
+
+it('a reader outside the groups is named, although a group reads its topic too', async () => {
+  const { api, bootstrapServers, send, read, subscribe } = await start(
+    { type: 'refuse', count: 1 },
+    'bills shop',
+  );
+  await send('orders');
+  subscribe();
+  await read(1);
+  expect(await api.call('GET /testing/chaos/traffic')).toMatchObject({
+    ungroupedTopics: [],
+    gaps: [],
+  });
+  const client = new Client({ bootstrapServers, clientId: 'cache' });
+  onTestFinished(() => client.close());
+  const reader = new Consumer(client, { offsetReset: 'earliest' });
+  onTestFinished(() => reader.close());
+  reader.assign([{ topic: 'orders', partition: 0 }]);
+  await waitUntil(async () => (await reader.poll(50)).length > 0, 'the record');
+  expect(await api.call('GET /testing/chaos/traffic')).toMatchObject({
+    readers: [{ name: 'orders billing' }],
+    ungroupedTopics: ['orders'],
+    gaps: [expect.stringContaining('a reader of orders gets no faults')],
+  });
 });
 
 it('each later delivery of new records is a round, up to a limit that the report names', () => {

@@ -55,7 +55,7 @@ export type Traffic = {
   readonly unknownFates: readonly string[];
   /** A sentence for each part of the traffic that has no points. */
   readonly gaps: readonly string[];
-  /** The topics that are read only outside consumer groups. */
+  /** The topics that a client reads outside consumer groups. */
   readonly ungroupedTopics?: readonly string[];
   readonly timeline?: readonly TimelineStep[];
 };
