@@ -155,6 +155,7 @@ describe('a check without a finding', () => {
     ['survives a failed write', 'the writes to bills', failsAt('refuse'), {}, {}],
     ['until the client gives up', 'the writes to bills', (it) => it.type === 'outage' && { isIncomplete: true }, {}, {}],
     ['whether the producer notices', 'the writes to orders and the writes to bills', (it) => it.type === 'refuse' && { isIncomplete: true }, {}, {}],
+    ["takes for a test's input", 'the writes to orders', never, {}, { isExactlyOnce: true }],
     ["the worker's output", 'the writes to bills', never, {}, { worker: 'w' }],
     ['the budget had no time', 'the whole check', never, {}, { budgetMs: -1 }],
     ['--inject has left out', 'the whole check', never, {}, { kinds: KINDS.filter((it) => it !== 'redeliver') }],
@@ -175,6 +176,7 @@ describe('a check without a finding', () => {
       '--inject',
       'later tests',
       'gives up',
+      'lost acknowledgement',
     ])
       expect(placesOf(lines, words), words).toBeUndefined();
   });

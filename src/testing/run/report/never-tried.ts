@@ -126,6 +126,18 @@ const GAPS: readonly Gap[] = [
       'and expect a retry or an error',
   },
   {
+    id: 'inputRetry',
+    what: "A lost acknowledgement for a producer that follows no read, which --exactly-once takes for a test's input",
+    places: (it) => {
+      const planned = new Set(planPoints([it]).map(keyOf));
+      return planPoints([{ ...it, isExactlyOnce: false }])
+        .filter((point) => point.kind === 'rollingRestart' && !planned.has(keyOf(point)))
+        .map(({ place }) => place);
+    },
+    advice:
+      'if your application writes there, check once without --exactly-once, and with --fail-on storedTwice',
+  },
+  {
     id: 'exhaustedRetries',
     what: 'A write that fails until the client gives up, and what the handler does then',
     places: (it) => missedPlaces(it, isOutage),
@@ -286,6 +298,10 @@ function lacksPoint(
 
 function resultsAt({ results }: Shown, { name }: Reader | Writer, kind: ChaosKind): PointResult[] {
   return results.filter(({ point }) => point.kind === kind && point.streams[point.index] === name);
+}
+
+function keyOf({ title, streams, index }: Point): string {
+  return `${title} ${streams[index]}`;
 }
 
 function isLaterRepeat({ forms }: Point): boolean {
