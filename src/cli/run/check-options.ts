@@ -17,7 +17,7 @@ export function addCheckOptions(run: Command): Command {
     .option('--exactly-once', 'with --check: also exit with 1 for duplicates in a topic')
     .option(
       '--budget <duration>',
-      `with --check: try no further fault after this time (default: ${BUDGET_MINUTES}m)`,
+      `with --check: start a fault only if a run like the first would end within this time (default: ${BUDGET_MINUTES}m)`,
       duration('minutes', 0),
     );
 }

@@ -116,7 +116,7 @@ export class RunningService {
       settings.warn(
         watch.makesCertificates
           ? 'its certificates exist only in memory, so clients on the host cannot read them: create them with Docker'
-          : 'its writes to a bind mount stay in memory, and do not reach the host: use odradek compose up if you need them there',
+          : 'its changes to a bind mount stay in memory, and do not reach the host: use odradek compose up to make them there',
       );
     if (watch.hasRunClient) settings.setUps?.updateTopics();
     // Certificates are lost at a stop, so the container that makes them must run at each start.

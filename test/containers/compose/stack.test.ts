@@ -289,10 +289,11 @@ it.each([
 );
 
 it.each([
-  ['/out/a', true],
-  ['/tmp/a', false],
-])('a script that writes %s gets a warning about the host: %s', async (path, warns) => {
-  const init = { image, volumes: ['.:/out'], command: ['sh', '-c', `echo a >${path}`] };
+  ['echo a >/out/a', true],
+  ['rm /out/compose.yaml', true],
+  ['echo a >/tmp/a; rm /tmp/a; cat /out/compose.yaml', false],
+])('the script `%s` gets a warning about the host: %s', async (script, warns) => {
+  const init = { image, volumes: ['.:/out'], command: ['sh', '-c', script] };
   const { output } = await resultOf(
     odradek(project({ init }), 'run', '--compose', '--', process.execPath, '-v'),
   );
