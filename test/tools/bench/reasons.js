@@ -226,16 +226,16 @@ const REASONS = [
     bench: 'connect',
     row: /first record$/,
     reason:
-      "Most of the time is the startup of Node and of the worker's thread, which compiles Connect and Fastify without a code cache. " +
+      "Most of the time is the startup of two Node processes and of the worker's thread, which compiles Connect and Fastify without a code cache. " +
       "Java's worker runs with `plugin.discovery=service_load`, which skips the class scan of its default startup.",
   },
   {
     bench: 'connect',
     row: /peak memory$/,
     reason:
-      "Node's executable is a large part of the idle worker's memory. The live heap stays small, and the rest " +
-      'of the peak is garbage: the records of a poll outlive the young generation while they wait for their acknowledgement. A smaller young ' +
-      'generation or smaller batches save little. The JVM grows its heap towards 2 GB as records flow, so a longer run has a lower ratio.',
+      "The worker is two processes, and the sum counts the pages of Node's executable in both. The live heap stays small, and the rest " +
+      'of the peak is garbage: the records of a poll outlive the young generation while they wait for their acknowledgement. ' +
+      'The JVM grows its heap towards 2 GB as records flow, so a longer run has a lower ratio.',
   },
   {
     bench: 'connect-java',
