@@ -207,12 +207,13 @@ async function runFunction(
   land(shell, 'return');
   if (context.forkedCommand !== undefined && shell.jump !== 'errexit') return status;
   restore(shell.variables, shell.calls.pop()!.hidden);
-  if (shell.jump !== 'errexit' || (shell.hasFailedInText && !context.isForked))
+  if (shell.jump !== 'errexit' || (shell.hasFailedInText && !context.isForked)) {
     shell.args = callerArgs;
+    if (callerTrap !== undefined && !shell.traps.has('ERR')) shell.traps.set('ERR', callerTrap);
+  }
   if (shell.jump === 'errexit') return status;
   shell.hasSetArgs = false;
   shell.unwindsAtExit = unwindsAtExit;
-  if (callerTrap !== undefined && !shell.traps.has('ERR')) shell.traps.set('ERR', callerTrap);
   return status;
 }
 

@@ -89,7 +89,8 @@ async function runTrap(event: 'EXIT' | 'ERR', context: Context): Promise<void> {
   const isInExitTrap = context.isInExitTrap || event === 'EXIT';
   shell.trapStatus = status;
   shell.isInErrorTrap ||= event === 'ERR';
-  await runScript(parseScript(command), { ...context, isTested: false, isInExitTrap });
+  const isTested = shell.hasTestedTraps;
+  await runScript(parseScript(command), { ...context, isTested, isInExitTrap });
   shell.variables.delete('_');
   if (event === 'ERR' && !isExiting(shell)) shell.isInErrorTrap = false;
   if (shell.jump === null) shell.status = status;
@@ -462,6 +463,7 @@ export function scopeOf(context: Context, onStatus: (status: number) => void = (
       const { output, status } = await capture(context, (inner) => {
         const { options } = inner.shell;
         if (kind === 'command' && !options.has('inherit_errexit')) options.delete('errexit');
+        inner.shell.hasTestedTraps = kind === 'command' && inner.isTested;
         return runSubstitution(script, inner);
       });
       if (kind === 'command') {

@@ -60,6 +60,8 @@ export type ShellState = {
   /** The exit code that has caused the latest trap. */
   trapStatus: number;
   isInErrorTrap: boolean;
+  /** True in a `$(…)` that is part of a condition. In no other subshell does a trap count as part of that condition. */
+  hasTestedTraps: boolean;
   lastJobId: number | undefined;
   /**
    * Set from such a command until the loop's body, the function or the shell has ended. `errexit` is the exit of `set -e`.
@@ -71,7 +73,7 @@ export type ShellState = {
   unwindsAtExit: boolean;
   /** Whether `set` has assigned the parameters. `source` and the end of a function reset it. */
   hasSetArgs: boolean;
-  /** Whether `set -e` has ended an `eval` or a `source`. Only then does the `EXIT` trap lose a function's parameters. */
+  /** Whether `set -e` has ended an `eval` or a `source`. Only then do functions restore `$@` and the `ERR` trap first. */
   hasFailedInText: boolean;
   /** The number of loops that `break` or `continue` has yet to reach. */
   jumpLevels: number;
@@ -120,6 +122,7 @@ export function newShell(
     status: 0,
     trapStatus: 0,
     isInErrorTrap: false,
+    hasTestedTraps: false,
     lastJobId: undefined,
     jump: null,
     isSubshell: false,
@@ -141,6 +144,7 @@ export function subshell(context: Context): Context {
     calls: calls.map(({ name, hidden }) => ({ name, hidden: new Map(hidden) })),
     jobs: new Map(),
     isSubshell: true,
+    hasTestedTraps: false,
     unwindsAtExit: false,
   };
   return { ...context, isForked: true, shell: { ...context.shell, ...copies } };
