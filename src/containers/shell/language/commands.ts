@@ -160,9 +160,13 @@ function dropTemporaries(outer: Hidden, shell: ShellState): void {
   for (const [name, hidden] of outer) {
     const temporary = shell.variables.get(name)?.temporary;
     if (temporary?.callCount !== shell.calls.length) continue;
-    const enclosing = hidden?.temporary && { ...hidden.temporary, isKept: true };
-    if (temporary.isKept) update(shell, name, { temporary: enclosing });
-    else restore(shell.variables, new Map([[name, temporary.hidden]]));
+    if (!temporary.isKept || shell.jump === 'errexit') {
+      restore(shell.variables, new Map([[name, temporary.hidden]]));
+      continue;
+    }
+    // Bash passes a kept variable on to every enclosing scope, even past a `local` of the same name.
+    update(shell, name, { temporary: hidden?.temporary && { ...hidden.temporary, isKept: true } });
+    for (const call of shell.calls) call.hidden.delete(name);
   }
 }
 
@@ -195,11 +199,12 @@ async function runFunction(
   context: Context,
 ): Promise<number> {
   const { shell } = context;
-  const { args: callerArgs, unwindsAtExit } = shell;
+  const { args: callerArgs, unwindsAtExit, ignoredNegations } = shell;
   const callerTrap = shell.options.has('errtrace') ? undefined : shell.traps.get('ERR');
   if (callerTrap !== undefined) shell.traps.delete('ERR');
   shell.args = [callerArgs[0]!, ...args];
   shell.unwindsAtExit = false;
+  shell.ignoredNegations = new WeakSet();
   shell.calls.push({ name: name.value, hidden: new Map() });
   const status = await run(body, { ...nested(context), loopCount: 0, canReturn: true });
   // The `EXIT` trap sees the variables of the function that has called `exit`.
@@ -214,17 +219,21 @@ async function runFunction(
   if (shell.jump === 'errexit') return status;
   shell.hasSetArgs = false;
   shell.unwindsAtExit = unwindsAtExit;
+  shell.ignoredNegations = ignoredNegations;
   return status;
 }
 
 /** Runs the text of `eval` or `source`. In a condition, Bash suspends the `ERR` trap meanwhile. */
 async function runText(text: string, context: Context): Promise<number> {
+  const { shell } = context;
   if (!context.isTested) {
     const status = await runScript(parseScript(text), context);
-    context.shell.hasFailedInText ||= context.shell.jump === 'errexit';
+    if (shell.jump !== 'errexit') return status;
+    shell.hasFailedInText = true;
+    shell.unwindsAtExit = shell.options.has('c') && !shell.isSubshell;
     return status;
   }
-  const { traps } = context.shell;
+  const { traps } = shell;
   const suspended = traps.get('ERR');
   traps.delete('ERR');
   const status = await runScript(parseScript(text), {
@@ -232,7 +241,9 @@ async function runText(text: string, context: Context): Promise<number> {
     isTested: false,
     ignoresErrexit: true,
   });
-  if (suspended !== undefined) traps.set('ERR', suspended);
+  // After an `exit` in a function, the `EXIT` trap runs as a part of this text.
+  if (shell.jump === 'exit' && shell.calls.length > 0) shell.options.delete('errexit');
+  else if (suspended !== undefined) traps.set('ERR', suspended);
   return status;
 }
 

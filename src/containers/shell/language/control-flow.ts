@@ -377,8 +377,8 @@ async function runPipeline(node: Bash.Pipeline, outer: Context): Promise<number>
     const name = command.type === 'Command' ? (command.name?.text ?? '') : '';
     if (/^[\w-]+$/.test(name) && !outer.commands.has(name, outer)) throw unsupported(name);
   }
-  const isIgnored = isNegated(node) && exitsOnError(outer);
-  const context = { ...outer, isTested: outer.isTested || isIgnored };
+  if (isNegated(node) && exitsOnError(outer)) outer.shell.ignoredNegations.add(node);
+  const context = { ...outer, isTested: outer.isTested || outer.shell.ignoredNegations.has(node) };
   let input = outer.shell.streams.get(0) ?? {};
   let status = 0;
   for (const [at, command] of commands.entries()) {
@@ -464,6 +464,7 @@ export function scopeOf(context: Context, onStatus: (status: number) => void = (
         const { options } = inner.shell;
         if (kind === 'command' && !options.has('inherit_errexit')) options.delete('errexit');
         inner.shell.hasTestedTraps = kind === 'command' && inner.isTested;
+        inner.shell.unwindsAtExit = kind === 'command' && inner.shell.calls.length === 0;
         return runSubstitution(script, inner);
       });
       if (kind === 'command') {

@@ -84,6 +84,10 @@ export function unset(args: readonly string[], { shell, err }: Context): number 
 function removeVariable(name: string, { variables, calls }: ShellState): void {
   const owner = calls.findLast(({ hidden }) => hidden.has(name));
   const temporary = variables.get(name)?.temporary;
+  if (temporary?.isLocal && temporary.callCount === calls.length - 1) {
+    variables.set(name, { items: new Map(), temporary });
+    return;
+  }
   restore(variables, new Map([[name, temporary?.hidden]]));
   if (temporary !== undefined || owner === undefined || owner === calls.at(-1)) return;
   restore(variables, new Map([[name, owner.hidden.get(name)]]));
@@ -104,14 +108,19 @@ function declare(assignment: Assignment, flags: string, shell: ShellState): stri
   const hidden = flags.includes('g') ? undefined : shell.calls.at(-1)?.hidden;
   // A temporary variable of this call is local already.
   const hides = hidden?.has(name) === false && old?.temporary?.callCount !== shell.calls.length - 1;
-  if (old?.isReadonly && (hides || value !== undefined)) return `${name} is readonly`;
+  if (old?.isReadonly && (hides || value !== undefined)) {
+    // Unlike `declare -x`, `export` still exports the old value.
+    if (flags === 'gx') update(shell, name, { isExported: true });
+    return `${name} is readonly`;
+  }
   if (flags.includes('g') && /^-\w*g/.test(flags) && shell.calls.some((it) => it.hidden.has(name)))
     throw unsupported(`declare -g ${name}`);
   if (hides) {
     hidden.set(name, old);
     const items = old?.temporary ? old.items : new Map<string, string>();
     shell.variables.set(name, { items, isExported: old?.isExported ?? false });
-  }
+  } else if (hidden !== undefined && old?.temporary)
+    update(shell, name, { temporary: { ...old.temporary, isLocal: true } });
   const array = flags.includes('A') ? 'associative' : flags.includes('a') ? 'indexed' : undefined;
   if (array !== undefined) {
     if ((shell.variables.get(name)?.array ?? array) !== array) return `cannot convert ${name}`;

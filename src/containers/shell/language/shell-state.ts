@@ -20,6 +20,8 @@ type Temporary = {
   /** The number of functions that were running at the assignment. */
   readonly callCount: number;
   readonly isKept?: boolean;
+  /** Whether the called function has declared the variable `local`. */
+  readonly isLocal?: boolean;
 };
 
 /** The variables that `local`, or an assignment before a command, has hidden. */
@@ -60,6 +62,8 @@ export type ShellState = {
   /** The exit code that has caused the latest trap. */
   trapStatus: number;
   isInErrorTrap: boolean;
+  /** The `!` commands that have run under `set -e` in this call. In a loop, Bash ignores their failures from then on. */
+  ignoredNegations: WeakSet<Bash.Pipeline>;
   /** True in a `$(…)` that is part of a condition. In no other subshell does a trap count as part of that condition. */
   hasTestedTraps: boolean;
   lastJobId: number | undefined;
@@ -69,7 +73,7 @@ export type ShellState = {
    */
   jump: 'break' | 'continue' | 'return' | 'exit' | 'errexit' | 'discard' | null;
   readonly isSubshell: boolean;
-  /** `bash -c` undoes its redirections before the `EXIT` trap, unless it exits in a function. Other shells do not. */
+  /** `bash -c` and `$(…)` undo redirections before the `EXIT` trap, unless they exit in a function. Other shells do not. */
   unwindsAtExit: boolean;
   /** Whether `set` has assigned the parameters. `source` and the end of a function reset it. */
   hasSetArgs: boolean;
@@ -122,6 +126,7 @@ export function newShell(
     status: 0,
     trapStatus: 0,
     isInErrorTrap: false,
+    ignoredNegations: new WeakSet(),
     hasTestedTraps: false,
     lastJobId: undefined,
     jump: null,
@@ -143,6 +148,7 @@ export function subshell(context: Context): Context {
     streams: new Map(streams),
     calls: calls.map(({ name, hidden }) => ({ name, hidden: new Map(hidden) })),
     jobs: new Map(),
+    ignoredNegations: new WeakSet<Bash.Pipeline>(),
     isSubshell: true,
     hasTestedTraps: false,
     unwindsAtExit: false,

@@ -98,11 +98,14 @@ export function assignArray(shell: ShellState, name: string, items: Variable['it
   store(shell, name, { items, array: shell.variables.get(name)?.array ?? 'indexed' });
 }
 
-export function exportedVariables({ variables }: ShellState): Map<string, string> {
-  const exported = [...variables].filter(
-    ([, it]) => it.isExported && it.array === undefined && it.items.has('0'),
-  );
-  return new Map(exported.map(([name, { items }]) => [name, items.get('0')!]));
+export function exportedVariables({ variables, calls }: ShellState): Map<string, string> {
+  const exported = new Map<string, string>();
+  // A local variable without a value lets a program see the one that it hides.
+  for (const scope of [...calls.map(({ hidden }) => hidden), variables])
+    for (const [name, it] of scope)
+      if (it?.isExported && it.array === undefined && it.items.has('0'))
+        exported.set(name, it.items.get('0')!);
+  return exported;
 }
 
 /** The error that ends a script under `set -u`, or at `${NAME:?}`. */
