@@ -7,10 +7,11 @@ import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
-import { tmpdir, totalmem } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import type { BrokerLogger } from '../../base/logger.ts';
+import { memoryLimitBytes } from '../../platform/memory-limit.ts';
 import { clearTimeout, setTimeout } from '../../platform/real-time.ts';
 import { waitAtMost } from '../../platform/timers.ts';
 import { HostError } from '../data/hosted-plugin.ts';
@@ -117,10 +118,9 @@ export function jvmArguments(
     environment['JAVA_TOOL_OPTIONS'],
     environment['JDK_JAVA_OPTIONS'],
   ].join(' ');
-  const memoryBytes = Math.min(process.constrainedMemory?.() || Infinity, totalmem());
   const heapMegabytes = Math.min(
     HEAP_MEGABYTES_MAX,
-    Math.ceil((memoryBytes * HEAP_SHARE) / 2 ** 20),
+    Math.ceil((memoryLimitBytes() * HEAP_SHARE) / 2 ** 20),
   );
   return [
     ...(/-XX:\+Use\w+GC\b/.test(given) ? [] : ['-XX:+UseSerialGC']),

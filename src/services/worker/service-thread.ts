@@ -1,6 +1,6 @@
 /** Starts the worker thread of a service. */
-import { getHeapStatistics } from 'node:v8';
 import { Worker } from 'node:worker_threads';
+import { memoryLimitBytes } from '../../platform/memory-limit.ts';
 import type { FromWorker, Post, RunnerFailure, ToWorker, WorkerData } from './messages.ts';
 
 export const HEAP_CONFIG = 'odradek.service.heap.megabytes';
@@ -62,7 +62,7 @@ export function startServiceThread(
  * Connect worker fills it with garbage, which adds a quarter to its memory.
  */
 function usualYoungMegabytes(): number {
-  const semiSpaceMegabytes = getHeapStatistics().heap_size_limit / 2 ** 20 / 128;
+  const semiSpaceMegabytes = memoryLimitBytes() / 2 ** 20 / 256;
   return 3 * Math.min(Math.round(semiSpaceMegabytes) || 1, 16);
 }
 

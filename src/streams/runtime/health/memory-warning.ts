@@ -1,7 +1,7 @@
 /** Warns before a process runs out of memory, which ends it without any message from the library. */
-import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
 import { byteSizeText } from '../../../base/text/byte-size.ts';
+import { memoryLimitBytes } from '../../../platform/memory-limit.ts';
 
 export type MemoryUsage = {
   readonly residentBytes: number;
@@ -20,7 +20,7 @@ export function measureMemory(): MemoryUsage {
   const heap = getHeapStatistics();
   return {
     residentBytes: process.memoryUsage.rss(),
-    limitBytes: Math.min(process.constrainedMemory() || Infinity, totalmem()),
+    limitBytes: memoryLimitBytes(),
     heapBytes: heap.used_heap_size,
     heapLimitBytes: heap.heap_size_limit,
   };
