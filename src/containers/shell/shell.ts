@@ -120,7 +120,8 @@ async function runShell(
     const [name = program, ...rest] = args.slice(options.has('c') ? 1 : 0);
     const shell = newShell([name, ...rest], process, fail);
     initializeVariables(shell, process);
-    shell.unwindsAtExit = options.has('c');
+    shell.runsString = options.has('c');
+    shell.unwindsAtExit = shell.runsString;
     for (const option of options) shell.options.add(option);
     const context: Context = {
       ...process,

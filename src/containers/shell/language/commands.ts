@@ -115,7 +115,8 @@ export async function runCommand(
       inner.startup?.onStep({ kind: 'command', words });
       return runDeclaration(words[0]!, declared, inner);
     });
-    if (shell.jump !== 'exit' && forkedCommand === undefined) dropTemporaries(outer, shell);
+    if (shell.jump !== 'exit' && forkedCommand === undefined)
+      dropTemporaries(outer, shell, isDeclaration);
     return status;
   };
   const keeps = (): boolean =>
@@ -156,7 +157,7 @@ function takeTemporaries(outer: Hidden, { variables, calls }: ShellState): Hidde
   return assigned;
 }
 
-function dropTemporaries(outer: Hidden, shell: ShellState): void {
+function dropTemporaries(outer: Hidden, shell: ShellState, isDeclaration: boolean): void {
   for (const [name, hidden] of outer) {
     const temporary = shell.variables.get(name)?.temporary;
     if (temporary?.callCount !== shell.calls.length) continue;
@@ -164,9 +165,9 @@ function dropTemporaries(outer: Hidden, shell: ShellState): void {
       restore(shell.variables, new Map([[name, temporary.hidden]]));
       continue;
     }
-    // Bash passes a kept variable on to every enclosing scope, even past a `local` of the same name.
     update(shell, name, { temporary: hidden?.temporary && { ...hidden.temporary, isKept: true } });
-    for (const call of shell.calls) call.hidden.delete(name);
+    // What a function or an `eval` has kept reaches every enclosing scope, even past a `local` of the same name.
+    if (!isDeclaration) for (const call of shell.calls) call.hidden.delete(name);
   }
 }
 
@@ -230,7 +231,7 @@ async function runText(text: string, context: Context): Promise<number> {
     const status = await runScript(parseScript(text), context);
     if (shell.jump !== 'errexit') return status;
     shell.hasFailedInText = true;
-    shell.unwindsAtExit = shell.options.has('c') && !shell.isSubshell;
+    shell.unwindsAtExit = shell.runsString;
     return status;
   }
   const { traps } = shell;
@@ -242,8 +243,8 @@ async function runText(text: string, context: Context): Promise<number> {
     ignoresErrexit: true,
   });
   // After an `exit` in a function, the `EXIT` trap runs as a part of this text.
-  if (shell.jump === 'exit' && shell.calls.length > 0) shell.options.delete('errexit');
-  else if (suspended !== undefined) traps.set('ERR', suspended);
+  shell.hasTestedTraps ||= shell.jump === 'exit' && shell.calls.length > 0;
+  if (suspended !== undefined) traps.set('ERR', suspended);
   return status;
 }
 

@@ -461,10 +461,7 @@ export function scopeOf(context: Context, onStatus: (status: number) => void = (
     isDeclaration: false,
     substitute: async (script, kind) => {
       const { output, status } = await capture(context, (inner) => {
-        const { options } = inner.shell;
-        if (kind === 'command' && !options.has('inherit_errexit')) options.delete('errexit');
-        inner.shell.hasTestedTraps = kind === 'command' && inner.isTested;
-        inner.shell.unwindsAtExit = kind === 'command' && inner.shell.calls.length === 0;
+        if (kind === 'command') enterCommandSubstitution(inner);
         return runSubstitution(script, inner);
       });
       if (kind === 'command') {
@@ -474,6 +471,13 @@ export function scopeOf(context: Context, onStatus: (status: number) => void = (
       return output;
     },
   };
+}
+
+function enterCommandSubstitution({ shell, isTested }: Context): void {
+  if (!shell.options.has('inherit_errexit')) shell.options.delete('errexit');
+  shell.hasTestedTraps = isTested;
+  shell.runsString = true;
+  shell.unwindsAtExit = shell.calls.length === 0;
 }
 
 /** `$(<FILE)` stands for the content of the file. */

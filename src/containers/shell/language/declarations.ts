@@ -85,7 +85,7 @@ function removeVariable(name: string, { variables, calls }: ShellState): void {
   const owner = calls.findLast(({ hidden }) => hidden.has(name));
   const temporary = variables.get(name)?.temporary;
   if (temporary?.isLocal && temporary.callCount === calls.length - 1) {
-    variables.set(name, { items: new Map(), temporary });
+    variables.set(name, { items: new Map(), isExported: true, temporary });
     return;
   }
   restore(variables, new Map([[name, temporary?.hidden]]));
@@ -129,7 +129,8 @@ function declare(assignment: Assignment, flags: string, shell: ShellState): stri
   }
   apply(assignment, shell);
   if (flags.includes('x')) update(shell, name, { isExported: true });
-  if (flags.includes('g') && old?.temporary)
+  const isOwnPrefix = !hides && old?.temporary?.callCount === shell.calls.length;
+  if (old?.temporary && (flags.includes('g') || (isOwnPrefix && /[rx]/.test(flags))))
     update(shell, name, { temporary: { ...old.temporary, isKept: true } });
   if (flags.includes('r')) update(shell, name, { isReadonly: true });
   return undefined;

@@ -64,7 +64,7 @@ export type ShellState = {
   isInErrorTrap: boolean;
   /** The `!` commands that have run under `set -e` in this call. In a loop, Bash ignores their failures from then on. */
   ignoredNegations: WeakSet<Bash.Pipeline>;
-  /** True in a `$(…)` that is part of a condition. In no other subshell does a trap count as part of that condition. */
+  /** Whether a trap counts as part of a condition. That holds in a condition's `$(…)`, but in none of its other subshells. */
   hasTestedTraps: boolean;
   lastJobId: number | undefined;
   /**
@@ -73,7 +73,9 @@ export type ShellState = {
    */
   jump: 'break' | 'continue' | 'return' | 'exit' | 'errexit' | 'discard' | null;
   readonly isSubshell: boolean;
-  /** `bash -c` and `$(…)` undo redirections before the `EXIT` trap, unless they exit in a function. Other shells do not. */
+  /** True for `bash -c` and `$(…)`. */
+  runsString: boolean;
+  /** A shell that runs a string undoes its redirections before the `EXIT` trap, unless it exits in a function. */
   unwindsAtExit: boolean;
   /** Whether `set` has assigned the parameters. `source` and the end of a function reset it. */
   hasSetArgs: boolean;
@@ -131,6 +133,7 @@ export function newShell(
     lastJobId: undefined,
     jump: null,
     isSubshell: false,
+    runsString: false,
     unwindsAtExit: false,
     hasSetArgs: false,
     hasFailedInText: false,
@@ -150,6 +153,7 @@ export function subshell(context: Context): Context {
     jobs: new Map(),
     ignoredNegations: new WeakSet<Bash.Pipeline>(),
     isSubshell: true,
+    runsString: false,
     hasTestedTraps: false,
     unwindsAtExit: false,
   };

@@ -101,10 +101,14 @@ export function assignArray(shell: ShellState, name: string, items: Variable['it
 export function exportedVariables({ variables, calls }: ShellState): Map<string, string> {
   const exported = new Map<string, string>();
   // A local variable without a value lets a program see the one that it hides.
+  const add = (name: string, it: Variable | undefined): void => {
+    if (it?.temporary) add(name, it.temporary.hidden);
+    if (!it?.isExported || it.items.size === 0) return;
+    if (it.array === undefined) exported.set(name, it.items.get('0')!);
+    else exported.delete(name);
+  };
   for (const scope of [...calls.map(({ hidden }) => hidden), variables])
-    for (const [name, it] of scope)
-      if (it?.isExported && it.array === undefined && it.items.has('0'))
-        exported.set(name, it.items.get('0')!);
+    for (const [name, it] of scope) add(name, it);
   return exported;
 }
 
