@@ -77,6 +77,12 @@ function isBuiltin(name: string): boolean {
   return BUILTINS.has(name) || RUNNERS.has(name) || DECLARATIONS.includes(name);
 }
 
+function isProgram(words: Args, { functions }: ShellState): boolean {
+  const name = words.find((it) => it !== 'command');
+  if (name === undefined || functions.has(words[0]!) || name === '-v') return false;
+  return name === 'which' || (!isBuiltin(name) && !BUILTIN_PROGRAM.test(name));
+}
+
 export async function runCommand(
   node: Bash.Command,
   context: Context,
@@ -121,7 +127,12 @@ export async function runCommand(
   };
   const keeps = (): boolean =>
     (words.length === 1 && words[0] === 'exec') || (shell.jump === 'exit' && !shell.unwindsAtExit);
-  const status = await withRedirections(node.redirects, scope, work, keeps);
+  // Bash expands a program's redirections in the child process, so an assignment in them, as in `${v:=x}`, does not last.
+  const own =
+    node.redirects.length > 0 && isProgram(words, shell)
+      ? scopeOf({ ...context, shell: { ...shell, variables: new Map(shell.variables) } })
+      : scope;
+  const status = await withRedirections(node.redirects, own, work, keeps);
   // `$_` is the last argument. Where Bash has other rules, it stays unknown.
   if (status === null || isDeclaration) shell.variables.delete('_');
   else shell.variables.set('_', { items: itemsOf([words.at(-1) ?? '']) });

@@ -240,12 +240,14 @@ export async function withRedirections(
 async function runRedirected(node: Bash.Redirected, context: Context): Promise<number> {
   const { shell } = context;
   const { redirects, command } = node;
-  const status = await withRedirections(
-    redirects,
-    scopeOf(context),
-    () => run(command, context),
-    () => isExiting(shell) && !shell.unwindsAtExit,
-  );
+  const before = command.type === 'Subshell' ? new Map(shell.variables) : null;
+  const work = (): Promise<number> => {
+    if (before !== null && [...shell.variables].some(([name, it]) => it !== before.get(name)))
+      throw new NeedsDockerError('it assigns a variable in the redirection of a subshell');
+    return run(command, context);
+  };
+  const keeps = (): boolean => isExiting(shell) && !shell.unwindsAtExit;
+  const status = await withRedirections(redirects, scopeOf(context), work, keeps);
   if (status !== null) return status;
   shell.status = 1;
   await checkStatus(context, true);
