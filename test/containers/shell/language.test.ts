@@ -133,6 +133,7 @@ it.each([
   ['echo {1..999999999}', 'counts more than'],
   ['a=x; while true; do a=$a$a; done', 'too large'],
   ['(cat) <<<${v:=x}', 'redirection of a subshell'],
+  ['x=1; echo $x\\\na', 'continues the name $x'],
   ['trap "echo step" DEBUG', '`trap DEBUG`'],
   ['command -v python3 || echo skipped', '`command -v python3`'],
   ['echo $((1 / 0))', '`$((1 / 0))`'],

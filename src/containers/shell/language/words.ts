@@ -144,6 +144,8 @@ async function expandParts(
   let size = 0;
   for (const [at, part] of parts.entries()) {
     if (part.type !== 'Literal') await pace(scope.signal);
+    if (at > 0 && continuesName(parts[at - 1]!, part))
+      throw new NeedsDockerError(`it continues the name ${parts[at - 1]!.text} on the next line`);
     const expanded =
       part.type === 'Literal' && !isQuoted
         ? unquote(part.text, findTildes(parts, at, tilde), scope)
@@ -154,6 +156,12 @@ async function expandParts(
     }
   }
   return pieces;
+}
+
+/** Bash joins the lines before it reads a variable's name, but the parser ends the name at the backslash. */
+function continuesName(previous: Part, { text }: Part): boolean {
+  const isName = previous.type === 'SimpleExpansion' && /^\$[A-Za-z_]/.test(previous.text);
+  return isName && /^(?:\\\n)+\w/.test(text);
 }
 
 /** Returns the positions of the tildes to expand in one part of a word. A dot stands for the parts around it. */
