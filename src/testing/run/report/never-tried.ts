@@ -129,6 +129,7 @@ const GAPS: readonly Gap[] = [
     id: 'inputRetry',
     what: "A lost acknowledgement for a producer that follows no read, which --exactly-once takes for a test's input",
     places: (it) => {
+      if (!it.isExactlyOnce) return [];
       const planned = new Set(planPoints([it]).map(keyOf));
       return planPoints([{ ...it, isExactlyOnce: false }])
         .filter((point) => point.kind === 'rollingRestart' && !planned.has(keyOf(point)))
