@@ -11,7 +11,7 @@ import { type Generator, Random } from '../../containers/shell/differential/rand
 import { type Recorded, writeRecorded } from '../../containers/shell/differential/recorded.ts';
 import { root } from '../../support/run.js';
 import { InterpreterThread } from './interpreter-thread.ts';
-import { runInBash } from './real-shell.ts';
+import { isOutOfTime, runInBash } from './real-shell.ts';
 
 const BATCH_SIZE = 500;
 const RECORDED_COUNT = 100;
@@ -29,9 +29,9 @@ type Result = {
   readonly script: string;
   readonly real: Answer;
   readonly ours: Outcome;
-  readonly verdict: Verdict;
+  readonly verdict: Verdict | 'unanswered';
   /** The verdict on the baseline. */
-  readonly before: Verdict | undefined;
+  readonly before: Result['verdict'] | undefined;
 };
 
 export class Comparison {
@@ -59,6 +59,10 @@ export class Comparison {
     for (const [at, result] of results.entries()) {
       const { script, real, verdict, before = verdict } = result;
       const seed = at < examples.length ? null : firstSeed + at - examples.length;
+      if (verdict === 'unanswered' && seed !== null) {
+        show(`${name}, seed ${seed}`, result);
+        continue;
+      }
       const mayBeRefused = verdict === 'refused' && seed !== null && before !== 'identical';
       recorded.push({ script, real, ...(mayBeRefused && { mayBeRefused }) });
       if (report !== undefined && (verdict !== 'identical' || before !== verdict))
@@ -76,7 +80,7 @@ export class Comparison {
   async runScript(script: string, totals: Totals): Promise<void> {
     for (const result of await this.compare([script])) {
       show('the script', result);
-      totals[result.verdict === 'different' ? 'failed' : 'passed']++;
+      totals[/^(?:identical|refused)$/.test(result.verdict) ? 'passed' : 'failed']++;
     }
   }
 
@@ -95,12 +99,20 @@ export class Comparison {
       ]);
       for (const [at, script] of batch.entries()) {
         const [real, ours] = [answers[at]!, outcomes[at]!];
-        const before = earlier && verdictOf(earlier[at]!, real);
-        results.push({ script, real, ours, verdict: verdictOf(ours, real), before });
+        const before = earlier && judge(earlier[at]!, real);
+        results.push({ script, real, ours, verdict: judge(ours, real), before });
       }
     }
     return results;
   }
+}
+
+/** A script that the real programs did not finish has no answer to compare with. It neither passes nor fails. */
+function judge(outcome: Outcome, real: Answer): Result['verdict'] {
+  const verdict = verdictOf(outcome, real);
+  return verdict === 'different' && isOutOfTime(real) && !('crash' in outcome)
+    ? 'unanswered'
+    : verdict;
 }
 
 function show(title: string, { script, real, ours, verdict, before }: Result): void {
@@ -109,7 +121,7 @@ function show(title: string, { script, real, ours, verdict, before }: Result): v
 }
 
 function summaryOf(results: readonly Result[], field: 'verdict' | 'before'): string {
-  return ['identical', 'refused', 'different']
+  return ['identical', 'refused', 'different', 'unanswered']
     .map((kind) => `${results.filter((it) => it[field] === kind).length} ${kind}`)
     .join(', ');
 }

@@ -2,7 +2,7 @@
 import { execFile, execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import * as fs from 'node:fs';
-import { tmpdir } from 'node:os';
+import { constants, tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
 import {
@@ -18,7 +18,7 @@ const PROGRAMS: readonly string[] = `awk basename bash cat chmod cp cut date dir
 
 /** The output goes through a pipe, because `/dev/stdout` cannot be opened on Node's socket. */
 const DRIVER = `
-ulimit -t 20 -f 20000
+ulimit -S -t 20 -f 20000 -c 0
 while IFS= read -rd '' script; do
   cd "$1/$((count++))" || exit
   bash --norc -c "$script" bash </dev/null 2>/dev/null
@@ -26,6 +26,11 @@ while IFS= read -rd '' script; do
 done <"$1/scripts" | cat`;
 
 let paths: readonly string[] | undefined;
+
+/** Returns whether the script's last program ran out of CPU time, as GNU's `grep` does on some nested repetitions. */
+export function isOutOfTime({ status }: Answer): boolean {
+  return status === 128 + constants.signals.SIGXCPU;
+}
 
 export async function runInBash(scripts: readonly string[]): Promise<Answer[]> {
   paths ??= execFileSync('which', PROGRAMS, { encoding: 'utf8' }).trimEnd().split('\n');
