@@ -39,6 +39,11 @@ async function interpret(script: string) {
 it
   .runIf(process.platform === 'linux')
   .each([
+    'l=(a "" "b c"); set -- p q; for IFS in " " : ""; do printf "<%s>" x"${l[*]^}$@"y "$@ ${!l[*]}" "$@${l[*]}"; done',
+    'l=(""); f() { echo $#; }; f "$@${l[@]}"; f "$@${l[*]}"; f "$@${l[*]#a}"; f "$@${l[0]}"; f "${u:-$@}"',
+    'mkdir d; cd d; : >a; IFS=:; l=(x); echo [[:alpha:]]$@ [[:alpha:]]${l:+} [[:alpha:]]"$@" [[:alpha:]]"$u"',
+    'l=(a b); printf "<%s>" x${l+"${!l[@]}" }y',
+    'v=aN; l=(a b); echo "${v#"$@"}"; IFS=:; echo "${v/N/${#l[@]}}" ${v:+"$@"} ${l[@]+"${l[@]}"} "${@:-${l[@]}}"',
     'a=0; f() { local a=$1 b; shift; echo "$a|$b|$#|$*|${@:2}"; return 3; echo late; }; b=9; f 1 2 3; echo $? $a $b',
     'set -e; f() { for i in 1 2; do return 4; done; }; f || echo $?; if ! f; then echo no; fi; f; echo late',
     'f() { exit 5; }; while true; do f; done; echo late',
@@ -134,6 +139,16 @@ it.each([
   ['a=x; while true; do a=$a$a; done', 'too large'],
   ['(cat) <<<${v:=x}', 'redirection of a subshell'],
   ['x=1; echo $x\\\na', 'continues the name $x'],
+  ['IFS=:; set -- a b; v=q; echo "${v/q/${@:1}}"', 'as a pattern or a replacement'],
+  ['set -- a "" b; v=q; echo ${v/q/"$@"}', 'as a pattern or a replacement'],
+  ['IFS=", "; set -- a,b; echo x${1:+$@y}', 'as a default value'],
+  ['IFS=:; l=(a b); echo ${l:+x${!l[@]}}', 'as a default value'],
+  ['v=[; echo "${v//[*/}"', '`${v//[*/}`'],
+  ["v=1; echo \"${v=${u+$'\\''}}\"", '`${v='],
+  ["v=1; cat <<E\n${v-$'\\''}\nE", '`${v-'],
+  ['HOME=/h; echo ~:"a"', '`~:"a"`'],
+  ['set -- a; echo "${1:+\\ $@}"', 'as a default value'],
+  ['[[ a = ]] ]]', '`= ]]`'],
   ['trap "echo step" DEBUG', '`trap DEBUG`'],
   ['command -v python3 || echo skipped', '`command -v python3`'],
   ['echo $((1 / 0))', '`$((1 / 0))`'],

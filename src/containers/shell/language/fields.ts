@@ -15,10 +15,41 @@ import { DEFAULT_IFS, lookUp } from './variables.ts';
 export type Piece = {
   readonly kind: 'quoted' | 'literal' | 'expanded' | 'break' | 'gap' | 'none';
   readonly text: string;
+  /** `list` comes from a list such as `$@`. In quotes, `joined` is all of `$*`, and `separator` divides `${*:2}`. */
+  readonly role?: 'list' | 'joined' | 'separator';
 };
 
 export function textOf(pieces: readonly Piece[]): string {
   return pieces.map((it) => it.text).join('');
+}
+
+/**
+ * Returns the pieces that a pair of double quotes stands for. They keep a field, unless they hold only a list without
+ * items. `ifs` is that of a word that is split: if the quotes hold a list such as `$@`, Bash also splits at the separators
+ * of a list such as `${*:2}`.
+ */
+export function inQuotes(pieces: readonly Piece[], ifs: string): Piece[] {
+  const has = (role: Piece['role']): boolean => pieces.some((it) => it.role === role);
+  const keepsField = ({ kind, text, role }: Piece): boolean =>
+    text !== '' || (kind === 'quoted' && (role === 'list' || role === 'joined'));
+  const none: Piece = { kind: 'none', text: '', role: 'list' };
+  if (ifs !== '' && has('list') && has('separator')) {
+    const exposed = pieces
+      .filter(keepsField)
+      .map((it): Piece => (it.role === 'separator' ? { ...it, kind: 'expanded' } : it));
+    const fields = split(exposed, ifs);
+    if (fields.length === 0) return [none];
+    return joinFields(fields, { kind: 'break', text: ' ', role: 'separator' });
+  }
+  const isNone = pieces.some((it) => it.kind === 'none') && !pieces.some(keepsField);
+  return isNone ? [none] : [{ kind: 'quoted', text: '' }, ...pieces];
+}
+
+export function joinFields(fields: readonly Piece[][], between: Piece): Piece[] {
+  return fields.flatMap((field, at): Piece[] => [
+    ...(at > 0 ? [between] : []),
+    ...(field.length > 0 ? field : [{ kind: 'quoted', text: '' } as const]),
+  ]);
 }
 
 /** Returns a glob, or with `quote` another kind of pattern, in which the quoted pieces match themselves. */
@@ -46,7 +77,7 @@ export async function fieldsOf(
 ): Promise<string[]> {
   const fields: string[] = [];
   const ifs = ifsOf(context);
-  const isSplit = pieces.some((it) => it.kind === 'expanded');
+  const isSplit = pieces.some((it) => it.kind === 'expanded' || it.role === 'list');
   for (const field of split(isSplit ? pieces.flatMap((it) => protect(it, ifs)) : pieces, ifs)) {
     // A long document in an unquoted variable often has brackets. It matches no file.
     const mayBeGlob =

@@ -138,6 +138,12 @@ export function hasWildcard(pattern: string): boolean {
   return /[*?]/.test(bare) || (bare.includes('[') && bare.includes(']', bare.indexOf('[')));
 }
 
+/** Returns whether a `*` follows a `[` that nothing closes. */
+export function hasStarInOpenBracket(pattern: string): boolean {
+  const tokens = [...pattern.matchAll(TOKEN)].map(([token]) => token);
+  return tokens.includes('[') && tokens.includes('*', tokens.indexOf('['));
+}
+
 function sourceOf(token: string): string {
   if (token === '?') return '[^]';
   if (!/^\[./s.test(token)) return escaped(token.replace(/^\\(?=.)/s, ''));

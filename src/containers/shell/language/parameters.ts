@@ -1,12 +1,13 @@
 /** Parameter expansion: `$NAME`, and `${NAME}` with its operators. */
 import type * as Bash from 'unbash';
+import { NeedsDockerError } from '../../errors.ts';
 import { checkSize, pace } from '../limits.ts';
 import { unsupported } from '../process.ts';
 import { keyOf } from './arithmetic.ts';
-import { ifsOf, type Piece, patternOf, split, textOf } from './fields.ts';
-import { Glob, type Span } from './glob.ts';
+import { ifsOf, joinFields, type Piece, patternOf, split, textOf } from './fields.ts';
+import { Glob, hasStarInOpenBracket, type Span } from './glob.ts';
 import type { Context } from './shell-state.ts';
-import { assign, entriesOf, lookUp, NAME, unsetError } from './variables.ts';
+import { assign, DEFAULT_IFS, entriesOf, lookUp, NAME, unsetError } from './variables.ts';
 
 export type Parameter = Pick<Bash.ParameterExpansionPart, 'text' | 'parameter'> &
   Partial<Pick<Bash.ParameterExpansionPart, 'prefix' | 'index' | 'operation'>>;
@@ -27,7 +28,7 @@ export type Operands = {
 type Target = { readonly name: string; readonly key?: string; readonly list?: string };
 type Entry = readonly [key: string, value: string];
 
-const LIST = /\$(?:@|\{(?:@|\w+\[@\]))/;
+const LIST = /\$(?:@|\{(?:@|!?\w+\[@\]))/;
 const SURROGATE = /[\ud800-\udbff]/;
 
 export async function expandParameter(part: Parameter, operands: Operands): Promise<Piece[]> {
@@ -107,13 +108,20 @@ function joined(
   const separator = separatorOf(target, part, operands);
   if (isQuoted && list === '*' && operands.isInDocument)
     return joinedInDocument(texts, separator, target, part);
-  if (isQuoted && list === '*') return [{ kind, text: texts.join(separator) }];
-  if (isQuoted && texts.length === 0) return [{ kind: 'none', text: '' }];
+  if (isQuoted && list === '*' && texts.length === 0) return [{ kind, text: '' }];
+  if (isQuoted && list === '*' && operatorOf(part) === 'Default')
+    return [{ kind, text: texts.join(separator), role: 'joined' }];
+  const items = texts.map((text): Piece[] => [
+    { kind, text, ...(list === '@' && { role: 'list' }) },
+  ]);
+  if (isQuoted && list === '*')
+    return joinFields(items, { kind, text: separator, role: 'separator' });
+  if (isQuoted && texts.length === 0) return [{ kind: 'none', text: '', role: 'list' }];
+  if (texts.length === 0) return [{ kind, text: '' }];
   // With an empty `IFS`, Bash joins the shortened items of an array, and leaks its internal quote character into them.
   const isShortened = part.operation?.type === 'Remove' && target.name !== list;
   if (isShortened && !isQuoted && ifsOf(operands.context) === '') throw unsupported(part.text);
-  const between: Piece = { kind: isQuoted ? 'break' : 'gap', text: separator };
-  return texts.flatMap((text, at): Piece[] => [...(at > 0 ? [between] : []), { kind, text }]);
+  return joinFields(items, { kind: isQuoted ? 'break' : 'gap', text: separator });
 }
 
 /** In a here-document, Bash does not quote `$*`, nor the separators of a list with an operator. */
@@ -134,7 +142,7 @@ function joinedInDocument(
 /** Returns what joins the items of a list where a word is not split. In Bash, that depends on the operator too. */
 function separatorOf({ name, list }: Target, part: Parameter, operands: Operands): string {
   const [first = ''] = ifsOf(operands.context);
-  const type = part.operation?.type ?? (part.prefix === '!' && part.index ? 'Keys' : 'Default');
+  const type = operatorOf(part);
   if (operands.isInDocument) {
     const usesIfs = /Case|Replace/.test(type) || (name !== list && type === 'Default');
     return list === '*' && usesIfs ? first : ' ';
@@ -145,6 +153,11 @@ function separatorOf({ name, list }: Target, part: Parameter, operands: Operands
   return ((type === 'Remove' || (operands.isQuoted && type !== 'Default')) && first) || ' ';
 }
 
+/** A parameter without an operator is joined like one with a default value. */
+function operatorOf({ operation, prefix, index }: Parameter): string {
+  return operation?.type ?? (prefix === '!' && index ? 'Keys' : 'Default');
+}
+
 async function useOperand(
   target: Target,
   { operator, operand }: Bash.ParameterDefaultOperation,
@@ -153,16 +166,37 @@ async function useOperand(
   const { name, key, list } = target;
   if (operator.endsWith('?')) throw unsetError(name);
   const pieces = await operands.expand(operand, operands.isQuoted);
+  if (isSplitIrregularly(pieces, operand.text, operands))
+    throw new NeedsDockerError(`it uses the list in ${operand.text} as a default value`);
   if (operator.endsWith('=')) {
     if (list !== undefined || !NAME.test(name)) throw unsupported(`\${${name}${operator}}`);
     assign(operands.context.shell, name, textOf(pieces), key);
     return [{ kind: operands.isQuoted ? 'quoted' : 'expanded', text: textOf(pieces) }];
   }
+  // An empty list in the word neither removes the field nor keeps it.
+  if (operands.isQuoted && textOf(pieces) === '' && pieces.some((it) => it.role === 'list'))
+    return [{ kind: 'expanded', text: '', role: 'list' }];
   const expanded = pieces
-    .filter(({ kind }) => kind !== 'none')
+    .filter(({ kind }) => kind !== 'none' || operands.isQuoted)
     .map((it): Piece => (it.kind === 'literal' ? { ...it, kind: 'expanded' } : it));
   if (!operands.isSplit || operands.isQuoted) return expanded;
-  return splitOperand(expanded, operand, ifsOf(operands.context));
+  // An expansion to nothing still makes Bash split the word.
+  return [
+    { kind: 'expanded', text: '' },
+    ...splitOperand(expanded, operand, ifsOf(operands.context)),
+  ];
+}
+
+/** Returns whether the word of `${NAME:+word}` has a list such as `$@` in a form that Bash splits by rules of its own. */
+function isSplitIrregularly(pieces: readonly Piece[], source: string, operands: Operands): boolean {
+  const items = pieces.filter(({ role }) => role === 'list');
+  if (items.length === 0 || !operands.isSplit) return false;
+  const ifs = ifsOf(operands.context);
+  if (operands.isQuoted) return [...ifs].some((it) => source.includes(`\\${it}`));
+  const unquoted = items.filter(({ kind }) => kind === 'expanded');
+  if (ifs === '' || ifs === DEFAULT_IFS || unquoted.length === 0) return false;
+  const isDivided = unquoted.some(({ text }) => [...ifs].some((it) => text.includes(it)));
+  return isDivided || /"|\$\{!/.test(source);
 }
 
 /**
@@ -175,11 +209,7 @@ function splitOperand(pieces: Piece[], { parts = [] }: Bash.Word, ifs: string): 
   );
   const isQuoted = lists.some(({ type }) => type === 'DoubleQuoted');
   if (ifs === '' || lists.length === 0 || (!isQuoted && ifs.startsWith(' '))) return pieces;
-  const between: Piece = { kind: isQuoted ? 'break' : 'expanded', text: ' ' };
-  return split(pieces, ifs).flatMap((field, at): Piece[] => [
-    ...(at > 0 ? [between] : []),
-    ...(field.length > 0 ? field : [{ kind: 'quoted', text: '' } as const]),
-  ]);
+  return joinFields(split(pieces, ifs), { kind: isQuoted ? 'break' : 'expanded', text: ' ' });
 }
 
 async function slice(
@@ -217,23 +247,26 @@ function charactersOf(text: string): string | string[] {
 
 async function modifierOf(
   { operation, text }: Parameter,
-  { expand }: Operands,
+  operands: Operands,
 ): Promise<(value: string) => string> {
+  const expand = (word: Bash.Word): Promise<Piece[]> => expandOperand(word, operands);
   if (operation?.type === 'Remove') {
-    const glob = new Glob(patternOf(await expand(operation.operand, false)));
+    const glob = new Glob(patternOf(await expand(operation.operand)));
     const length = operation.operator.length === 1 ? 'shortest' : 'longest';
     return operation.operator.startsWith('#')
       ? (value) => value.slice(glob.prefixEnd(value, length))
       : (value) => value.slice(0, glob.suffixStart(value, length));
   }
   if (operation?.type === 'Replace') {
-    const pattern = patternOf(await expand(operation.pattern, false));
+    const pattern = patternOf(await expand(operation.pattern));
     const [, anchor = ''] = /^\/([#%])/.exec(operation.operator + pattern) ?? [];
     const isExpandedAnchor = anchor !== '' && operation.operator === '/';
     const glob = new Glob(isExpandedAnchor ? pattern.slice(1) : pattern);
+    // Bash takes such a star for one character when it computes the length of a match.
+    if (glob.literal === null && hasStarInOpenBracket(pattern)) throw unsupported(text);
     // Bash takes `[!]]` for two characters when it looks for a match of a fixed length, and so finds none.
     if (/\[[!^]\]/.test(pattern) && glob.hasFixedLength) return (value) => value;
-    const template = templateOf(await expand(operation.replacement, false));
+    const template = templateOf(await expand(operation.replacement));
     // Before a search, Bash tests the whole value against a pattern with a star at each end, even if the last is quoted.
     const mustMatchAll = /^\*.*\\\*$/s.test(isExpandedAnchor ? pattern.slice(1) : pattern);
     return (value) =>
@@ -251,6 +284,26 @@ async function modifierOf(
     checkSize(value.length * 32);
     return value.replace(runs, convertRun);
   };
+}
+
+/**
+ * Bash splits a pattern or a replacement that has a list such as `$@`, or the length of one, and joins the fields again.
+ * With the usual `IFS` and without empty items, that changes nothing.
+ */
+async function expandOperand(word: Bash.Word, { expand, context }: Operands): Promise<Piece[]> {
+  const pieces = await expand(word, false);
+  const hasList =
+    LIST.test(word.text) ||
+    pieces.some(
+      ({ kind, role }) => role === 'list' || (kind === 'gap' && word.text.includes('[@]')),
+    );
+  const isPlain = pieces.every(
+    ({ kind, role, text }) =>
+      role !== 'separator' && (role !== 'list' || text !== '' || kind === 'none'),
+  );
+  if (hasList && !(isPlain && ifsOf(context).startsWith(' ')))
+    throw new NeedsDockerError(`it uses the list in ${word.text} as a pattern or a replacement`);
+  return pieces;
 }
 
 /** `mode` is `#` or `%` for a match at the start or the end, `/` for the first match and `//` for all. */

@@ -32,6 +32,8 @@ async function holdsBinary(
   scope: Scope,
 ): Promise<boolean> {
   const { shell } = scope;
+  // In Bash, `]]` ends the command even where an operand is missing, which is a syntax error.
+  if (right.text === ']]') throw unsupported(`${operator} ]]`);
   const text = await expandText(left, scope);
   if (/^[!=]?=$/.test(operator)) {
     const pattern = await expandPattern(right, scope);

@@ -8,7 +8,7 @@ import { checkSize, pace } from '../limits.ts';
 import { unsupported } from '../process.ts';
 import { evaluate } from './arithmetic.ts';
 import { expandBraces } from './braces.ts';
-import { fieldsOf, ifsOf, type Piece, patternOf, split, textOf } from './fields.ts';
+import { fieldsOf, ifsOf, inQuotes, type Piece, patternOf, split, textOf } from './fields.ts';
 import { expandParameter, type Parameter } from './parameters.ts';
 import type { Context } from './shell-state.ts';
 import { lookUp } from './variables.ts';
@@ -130,6 +130,8 @@ function expandPieces(word: Word, scope: Scope): Promise<Piece[]> {
     ? /(?<=^\w+=|:)~(?=(?:\\\n)*(?:[/:]|$))/g
     : /^~(?=(?:\\\n)*(?:[/:]|$))/g;
   if (/^~(?:[-+]|root)(?:\/|$)/.test(word.text)) throw unsupported(word.text);
+  // Bash takes the text up to the next slash as it is, or with a quote in it leaves the tilde.
+  if (/^~(?:\\\n)*:[^/]*[\\'"$`*?[]/.test(word.text)) throw unsupported(word.text);
   return expandParts(partsOf(word), false, scope, tilde);
 }
 
@@ -194,8 +196,7 @@ async function expandPart(part: Part, isQuoted: boolean, scope: Scope): Promise<
       return [{ kind: 'quoted', text: part.value }];
     case 'DoubleQuoted': {
       const pieces = await expandParts(part.parts, true, scope);
-      const isNone = pieces.some((it) => it.kind === 'none') && textOf(pieces) === '';
-      return isNone ? [{ kind: 'none', text: '' }] : [{ kind: 'quoted', text: '' }, ...pieces];
+      return inQuotes(pieces, scope.isSplit && !isQuoted ? ifsOf(scope) : '');
     }
     case 'Glob':
     case 'BraceExpansion':
@@ -243,31 +244,40 @@ function requoted(part: Part, isInDocument: boolean): Part[] {
     );
   const isInQuotes = type === 'SingleQuoted' || (type === 'AnsiCQuoted' && isInDocument);
   if (type !== 'Literal' && !isInQuotes) return [part];
-  if (isInQuotes && (/.[$`"]/s.test(text) || (type === 'AnsiCQuoted' && text.includes("\\'"))))
-    throw unsupported(text);
+  if (isInQuotes && /.[$`"]/s.test(text)) throw unsupported(text);
   return [{ type: 'Literal', text, value: text.replace(/\\(?:\n|([$`"\\}]))/g, '$1') }];
 }
 
-/** Bash decodes `$'…'` in `"${NAME:-word}"` before it looks for the closing brace, so a decoded quote can hide that. */
-function leavesQuoteOpen({ operation }: Parameter): boolean {
-  if (operation?.type !== 'Default') return false;
-  const decoded = partsOf(operation.operand).map((it) =>
-    it.type === 'AnsiCQuoted' ? it.value : '',
-  );
-  return decoded.join('').split("'").length % 2 === 0;
+/**
+ * Bash decodes `$'…'` in `"${NAME:-word}"` before it looks for the closing brace, so a decoded quote can hide that.
+ * In a here-document it decodes nothing, and then the backslash does not escape the quote.
+ */
+function leavesQuoteOpen(part: Parameter, isInDocument: boolean): boolean {
+  const count = decodedIn(part).split("'").length - 1;
+  return isInDocument ? count > 0 : count % 2 === 1;
+}
+
+/** Returns the values of `$'…'` in a default value, and in the default values within it. */
+function decodedIn({ operation }: Parameter): string {
+  if (operation?.type !== 'Default') return '';
+  const decoded = partsOf(operation.operand).map((it) => {
+    if (it.type === 'ParameterExpansion') return decodedIn(it);
+    return it.type === 'AnsiCQuoted' ? it.value : '';
+  });
+  return decoded.join('');
 }
 
 function expandVariable(part: Parameter, isQuoted: boolean, scope: Scope): Promise<Piece[]> {
   const { isInDocument = false, isDeclaration = false, isSplit = false } = scope;
-  if (isQuoted && !isInDocument && leavesQuoteOpen(part)) throw unsupported(part.text);
+  if (isQuoted && leavesQuoteOpen(part, isInDocument)) throw unsupported(part.text);
   return expandParameter(part, {
     isDeclaration,
     context: scope,
     isQuoted,
     isInDocument,
     isSplit,
-    expand: (word, inQuotes) =>
-      inQuotes
+    expand: (word, isInQuotes) =>
+      isInQuotes
         ? expandParts(
             partsOf(word).flatMap((it) => requoted(it, isInDocument)),
             true,
