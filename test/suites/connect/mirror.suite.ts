@@ -254,7 +254,9 @@ it('--verify finds one changed, missing or duplicated record among a million, in
   );
   const mirror = async (...words: string[]) => {
     const servers = ['--from', kafka.bootstrapServers, '-b', odradek.bootstrapServers];
-    const env = { ...process.env, NODE_OPTIONS: `--require ${JSON.stringify(probe)}` };
+    // Node 24 lets the young generation grow to 128 MB of garbage, whatever the program keeps. This is Node 20's limit.
+    const options = `--max-semi-space-size=16 --require ${JSON.stringify(probe)}`;
+    const env = { ...process.env, NODE_OPTIONS: options };
     const startMs = performance.now();
     const program = new Program(['mirror', 'events', ...words, ...servers], { env });
     const [status] = await once(program.child, 'close');
