@@ -59,15 +59,12 @@ export class Comparison {
     for (const [at, result] of results.entries()) {
       const { script, real, verdict, before = verdict } = result;
       const seed = at < examples.length ? null : firstSeed + at - examples.length;
-      if (verdict === 'unanswered' && seed !== null) {
-        show(`${name}, seed ${seed}`, result);
-        continue;
-      }
       const mayBeRefused = verdict === 'refused' && seed !== null && before !== 'identical';
       recorded.push({ script, real, ...(mayBeRefused && { mayBeRefused }) });
       if (report !== undefined && (verdict !== 'identical' || before !== verdict))
         appendFileSync(report, `${JSON.stringify({ name, seed, ...result })}\n`);
       if (verdict === 'identical' || mayBeRefused) totals.passed++;
+      else if (verdict === 'unanswered' && name === 'grep') show(`${name}, seed ${seed}`, result);
       else if (totals.failed++ < SHOWN_FAILURES_MAX)
         show(seed === null ? `an example of ${name}` : `${name}, seed ${seed}`, result);
     }
@@ -107,7 +104,7 @@ export class Comparison {
   }
 }
 
-/** A script that the real programs did not finish has no answer to compare with. It neither passes nor fails. */
+/** A script that the real programs did not finish has no answer to compare with. It fails, except in the case `grep`. */
 function judge(outcome: Outcome, real: Answer): Result['verdict'] {
   const verdict = verdictOf(outcome, real);
   return verdict === 'different' && isOutOfTime(real) && !('crash' in outcome)
