@@ -1,13 +1,13 @@
 /** Parameter expansion: `$NAME`, and `${NAME}` with its operators. */
 import type * as Bash from 'unbash';
-import { NeedsDockerError } from '../../errors.ts';
 import { checkSize, pace } from '../limits.ts';
 import { unsupported } from '../process.ts';
 import { keyOf } from './arithmetic.ts';
-import { ifsOf, joinFields, type Piece, patternOf, split, textOf } from './fields.ts';
+import { ifsOf, joinFields, type Piece, patternOf, textOf } from './fields.ts';
 import { Glob, hasStarInOpenBracket, type Span } from './glob.ts';
+import { isIrregularDefault, isIrregularPattern, splitOperand } from './operand-lists.ts';
 import type { Context } from './shell-state.ts';
-import { assign, DEFAULT_IFS, entriesOf, lookUp, NAME, unsetError } from './variables.ts';
+import { assign, entriesOf, lookUp, NAME, unsetError } from './variables.ts';
 
 export type Parameter = Pick<Bash.ParameterExpansionPart, 'text' | 'parameter'> &
   Partial<Pick<Bash.ParameterExpansionPart, 'prefix' | 'index' | 'operation'>>;
@@ -28,7 +28,6 @@ export type Operands = {
 type Target = { readonly name: string; readonly key?: string; readonly list?: string };
 type Entry = readonly [key: string, value: string];
 
-const LIST = /\$(?:@|\{(?:@|!?\w+\[@\]))/;
 const SURROGATE = /[\ud800-\udbff]/;
 
 export async function expandParameter(part: Parameter, operands: Operands): Promise<Piece[]> {
@@ -47,7 +46,8 @@ export async function expandParameter(part: Parameter, operands: Operands): Prom
   if (operation?.type === 'Default') {
     const isNull = textOf(piecesOf(values)) === '' && operation.operator.startsWith(':');
     const isSet = values.length > 0 && !isNull;
-    if (isSet === operation.operator.endsWith('+')) return useOperand(target, operation, operands);
+    if (isSet === operation.operator.endsWith('+'))
+      return useOperand(target, part.text, operation, operands);
     return isSet || values.length === 0 ? piecesOf(values) : piecesOf(['']);
   }
   if (values.length === 0 && target.list === undefined && context.shell.options.has('nounset'))
@@ -160,14 +160,18 @@ function operatorOf({ operation, prefix, index }: Parameter): string {
 
 async function useOperand(
   target: Target,
+  text: string,
   { operator, operand }: Bash.ParameterDefaultOperation,
   operands: Operands,
 ): Promise<Piece[]> {
   const { name, key, list } = target;
   if (operator.endsWith('?')) throw unsetError(name);
   const pieces = await operands.expand(operand, operands.isQuoted);
-  if (isSplitIrregularly(pieces, operand.text, operands))
-    throw new NeedsDockerError(`it uses the list in ${operand.text} as a default value`);
+  if (
+    operands.isSplit &&
+    isIrregularDefault(pieces, operand, ifsOf(operands.context), operands.isQuoted)
+  )
+    throw unsupported(text);
   if (operator.endsWith('=')) {
     if (list !== undefined || !NAME.test(name)) throw unsupported(`\${${name}${operator}}`);
     assign(operands.context.shell, name, textOf(pieces), key);
@@ -185,31 +189,6 @@ async function useOperand(
     { kind: 'expanded', text: '' },
     ...splitOperand(expanded, operand, ifsOf(operands.context)),
   ];
-}
-
-/** Returns whether the word of `${NAME:+word}` has a list such as `$@` in a form that Bash splits by rules of its own. */
-function isSplitIrregularly(pieces: readonly Piece[], source: string, operands: Operands): boolean {
-  const items = pieces.filter(({ role }) => role === 'list');
-  if (items.length === 0 || !operands.isSplit) return false;
-  const ifs = ifsOf(operands.context);
-  if (operands.isQuoted) return [...ifs].some((it) => source.includes(`\\${it}`));
-  const unquoted = items.filter(({ kind }) => kind === 'expanded');
-  if (ifs === '' || ifs === DEFAULT_IFS || unquoted.length === 0) return false;
-  const isDivided = unquoted.some(({ text }) => [...ifs].some((it) => text.includes(it)));
-  return isDivided || /"|\$\{!/.test(source);
-}
-
-/**
- * Bash splits the word of `${NAME:+word}` by itself if it has a list such as `$@`, which drops the separators at its ends.
- * The fields of an unquoted list are then joined with spaces, and split again.
- */
-function splitOperand(pieces: Piece[], { parts = [] }: Bash.Word, ifs: string): Piece[] {
-  const lists = parts.filter(
-    ({ type, text }) => !/^(?:Literal|Single|AnsiC|Command|Arith)/.test(type) && LIST.test(text),
-  );
-  const isQuoted = lists.some(({ type }) => type === 'DoubleQuoted');
-  if (ifs === '' || lists.length === 0 || (!isQuoted && ifs.startsWith(' '))) return pieces;
-  return joinFields(split(pieces, ifs), { kind: isQuoted ? 'break' : 'expanded', text: ' ' });
 }
 
 async function slice(
@@ -249,7 +228,11 @@ async function modifierOf(
   { operation, text }: Parameter,
   operands: Operands,
 ): Promise<(value: string) => string> {
-  const expand = (word: Bash.Word): Promise<Piece[]> => expandOperand(word, operands);
+  const expand = async (word: Bash.Word): Promise<Piece[]> => {
+    const pieces = await operands.expand(word, false);
+    if (isIrregularPattern(pieces, word, ifsOf(operands.context))) throw unsupported(text);
+    return pieces;
+  };
   if (operation?.type === 'Remove') {
     const glob = new Glob(patternOf(await expand(operation.operand)));
     const length = operation.operator.length === 1 ? 'shortest' : 'longest';
@@ -284,26 +267,6 @@ async function modifierOf(
     checkSize(value.length * 32);
     return value.replace(runs, convertRun);
   };
-}
-
-/**
- * Bash splits a pattern or a replacement that has a list such as `$@`, or the length of one, and joins the fields again.
- * With the usual `IFS` and without empty items, that changes nothing.
- */
-async function expandOperand(word: Bash.Word, { expand, context }: Operands): Promise<Piece[]> {
-  const pieces = await expand(word, false);
-  const hasList =
-    LIST.test(word.text) ||
-    pieces.some(
-      ({ kind, role }) => role === 'list' || (kind === 'gap' && word.text.includes('[@]')),
-    );
-  const isPlain = pieces.every(
-    ({ kind, role, text }) =>
-      role !== 'separator' && (role !== 'list' || text !== '' || kind === 'none'),
-  );
-  if (hasList && !(isPlain && ifsOf(context).startsWith(' ')))
-    throw new NeedsDockerError(`it uses the list in ${word.text} as a pattern or a replacement`);
-  return pieces;
 }
 
 /** `mode` is `#` or `%` for a match at the start or the end, `/` for the first match and `//` for all. */
