@@ -65,12 +65,14 @@ async function check(program, name, role, version, options = []) {
 async function judge(program, [, name, role, kind], version) {
   const { output, losses, risks, chaos } = await check(program, name, role, version);
   const covered = chaos.points.filter((it) => it.isCovered);
+  // No run can cover a refused write of the test's own input. The report must ask the user about it instead.
+  const asked = risks.filter((it) => it.kind === 'writeNotRetried' && !it.fails);
   if (version === 'buggy')
     assert.ok(
       [...losses, ...risks].some((it) => it.kind === kind && it.fails),
       output,
     );
-  else assert.ok(covered.length > chaos.points.length / 2, output);
+  else assert.ok(covered.length > (chaos.points.length - asked.length) / 2, output);
   assert.ok(chaos.runs.length <= RUNS_MAX, output);
   return `${covered.length} of ${chaos.points.length} points in ${chaos.runs.length} runs`;
 }
