@@ -1,7 +1,7 @@
 // Runs the public API tests and the examples of a release.
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { root, run, temporaryDirectory } from '../../support/run.js';
+import { findProgram, root, run, temporaryDirectory } from '../../support/run.js';
 import { judge, readExceptions } from './exceptions.js';
 import { REWORDED_RELEASES } from './releases.js';
 import { selectTests } from './selection.js';
@@ -70,7 +70,7 @@ async function runVitest(folder, test, omittedTitles) {
     `--testNamePattern=^${omittedTitles.map((it) => `(?!.*${it.replace(/\W/g, '\\$&')})`).join('')}`,
   ];
   const lines = [];
-  const env = { RELEASED_TESTS: JSON.stringify(test), NO_COLOR: '1' };
+  const env = { ...asOnOldestNode(), RELEASED_TESTS: JSON.stringify(test), NO_COLOR: '1' };
   // A listed failure also makes vitest fail, so only a missing report is an error here.
   await run(process.execPath, args, { cwd: folder, env, onLine: (it) => lines.push(it) }).catch(
     (cause) => {
@@ -83,6 +83,18 @@ async function runVitest(folder, test, omittedTitles) {
   const unhandled = at < 0 ? [] : [{ file: 'test', title: '(unhandled errors)', failure }];
   const { testResults } = JSON.parse(readFileSync(report, 'utf8'));
   return [...testResults.flatMap((result) => outcomesOf(folder, result)), ...unhandled];
+}
+
+/** The old tests were written for an installation of Node 20. Returns the variables that hide what differs elsewhere. */
+function asOnOldestNode() {
+  return {
+    // KafkaJS causes this warning in the programs whose output the tests compare.
+    NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} --disable-warning=TimeoutNegativeWarning`,
+    // Node keeps this cache in the temporary directory, which some tests expect to be empty.
+    NODE_DISABLE_COMPILE_CACHE: '1',
+    // A Node from the npm registry has no npm beside it.
+    npm_execpath: process.env['npm_execpath'] ?? realpathSync(findProgram('npm')),
+  };
 }
 
 function outcomesOf(folder, { name, status, message, assertionResults }) {
