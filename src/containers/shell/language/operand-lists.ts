@@ -6,8 +6,8 @@ import type * as Bash from 'unbash';
 import { joinFields, type Piece, split } from './fields.ts';
 import { DEFAULT_IFS } from './variables.ts';
 
-/** With `:+`, a list only decides whether the word is used. */
-const LIST = /\$@|\$\{(?:@|!?\w+\[@\])(?!:?\+)/;
+/** Finds a list that yields its items. With `:+`, a list only decides whether the word is used. */
+export const LIST: RegExp = /\$@|\$\{!?(?:@|\w+\[@\])(?!:?\+)/;
 const PLAIN_LIST = /^"?\$(?:@|\{(?:@|\w+\[@\])\})"?$/;
 
 /** Splits the word of `${NAME:+word}`, which drops the separators at its ends. An unquoted list's fields are split again. */

@@ -9,6 +9,7 @@ import { unsupported } from '../process.ts';
 import { evaluate } from './arithmetic.ts';
 import { expandBraces } from './braces.ts';
 import { fieldsOf, ifsOf, inQuotes, type Piece, patternOf, split, textOf } from './fields.ts';
+import { LIST } from './operand-lists.ts';
 import { expandParameter, type Parameter } from './parameters.ts';
 import type { Context } from './shell-state.ts';
 import { lookUp } from './variables.ts';
@@ -77,7 +78,7 @@ export async function expandPattern(
  */
 export async function expandDocument(text: string, scope: Scope): Promise<string> {
   const pieces = await expandParts(parseDocument(text), true, { ...scope, isInDocument: true });
-  if (!/\$@|\$\{!?(?:@|\w+\[@\])(?!:?\+)/.test(text)) return textOf(pieces);
+  if (!LIST.test(text)) return textOf(pieces);
   const parts = pieces.flatMap((it): Piece[] =>
     it.text === '' ? [] : [it.kind === 'expanded' ? it : { kind: 'quoted', text: it.text }],
   );
@@ -257,14 +258,14 @@ function leavesQuoteOpen(part: Parameter, isInDocument: boolean): boolean {
   return isInDocument ? count > 0 : count % 2 === 1;
 }
 
-/** Returns the values of `$'…'` in a default value, and in the default values within it. */
+/** Returns the values of `$'…'` in a default value, and in the brackets and default values within it. */
 function decodedIn({ operation }: Parameter): string {
-  if (operation?.type !== 'Default') return '';
-  const decoded = partsOf(operation.operand).map((it) => {
-    if (it.type === 'ParameterExpansion') return decodedIn(it);
-    return it.type === 'AnsiCQuoted' ? it.value : '';
-  });
-  return decoded.join('');
+  const valueIn = (part: Part): string => {
+    if (part.type === 'ParameterExpansion') return decodedIn(part);
+    if (part.type === 'Glob') return innerParts(part).map(valueIn).join('');
+    return part.type === 'AnsiCQuoted' ? part.value : '';
+  };
+  return operation?.type === 'Default' ? partsOf(operation.operand).map(valueIn).join('') : '';
 }
 
 function expandVariable(part: Parameter, isQuoted: boolean, scope: Scope): Promise<Piece[]> {
