@@ -65,14 +65,20 @@ async function check(program, name, role, version, options = []) {
 async function judge(program, [, name, role, kind], version) {
   const { output, losses, risks, chaos } = await check(program, name, role, version);
   const covered = chaos.points.filter((it) => it.isCovered);
-  // No run can cover a refused write of the test's own input. The report must ask the user about it instead.
-  const asked = risks.filter((it) => it.kind === 'writeNotRetried' && !it.fails);
   if (version === 'buggy')
     assert.ok(
       [...losses, ...risks].some((it) => it.kind === kind && it.fails),
       output,
     );
-  else assert.ok(covered.length > (chaos.points.length - asked.length) / 2, output);
+  else if (name === 'until-complete') {
+    // It stops reading before a repeat or a rebalance reaches it, and its refused input can only end in a question.
+    const kinds = covered.map((it) => it.kind).sort();
+    assert.deepEqual(kinds, ['rollingRestart', 'rollingRestart', 'slowAck'], output);
+    assert.ok(
+      risks.some((it) => it.kind === 'writeNotRetried'),
+      output,
+    );
+  } else assert.ok(covered.length > chaos.points.length / 2, output);
   assert.ok(chaos.runs.length <= RUNS_MAX, output);
   return `${covered.length} of ${chaos.points.length} points in ${chaos.runs.length} runs`;
 }

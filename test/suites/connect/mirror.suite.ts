@@ -265,7 +265,7 @@ it('--verify finds one changed, missing or duplicated record among a million, in
       `mirror ${words}: ${Math.round(performance.now() - startMs)} ms, ${peakMb} MiB: ${program.output}`,
     );
     // The records of both sides have more than 400 MB.
-    if (words.length > 0) expect(peakMb).toBeLessThan(250);
+    if (words.length > 0) expect(peakMb).toBeLessThan(200);
     return [status, program.output];
   };
   const timestampMs = Date.now();
