@@ -1,63 +1,112 @@
 /**
- * Lists such as `$@` in the word of `${NAME:+word}`, in a pattern or in a replacement. Bash splits such a word by itself and
- * joins the fields again. The interpreter imitates the common forms, and refuses those that follow no general rule.
+ * Lists such as `$@` in the word of `${NAME:+word}`, in a pattern, in a replacement, or in a word that should not be split.
+ * Bash splits such a word by itself and joins the fields again.
+ * The interpreter imitates the common forms, and refuses those that follow no general rule.
  */
 import type * as Bash from 'unbash';
-import { joinFields, type Piece, split } from './fields.ts';
+import { joinFields, type Piece, split, textOf } from './fields.ts';
 import { DEFAULT_IFS } from './variables.ts';
 
-/** Finds a list that yields its items. With `:+`, a list only decides whether the word is used. */
-export const LIST: RegExp = /\$@|\$\{!?(?:@|\w+\[@\])(?!:?\+)/;
+/**
+ * The kinds of lists that a word has expanded. `nested` ones were in the word of another `${NAME:-word}`. A list that such a
+ * word replaces, as in `${@:+word}`, does not count.
+ */
+export type Lists = Set<'quoted' | 'unquoted' | 'nested'>;
+type Word = Pick<Bash.Word, 'text' | 'parts'>;
+/** A word within `${…}`, or another that is not split, and its expansion. */
+export type Operand = {
+  readonly word: Word;
+  readonly pieces: Piece[];
+  readonly lists: Lists;
+};
+
 const PLAIN_LIST = /^"?\$(?:@|\{(?:@|\w+\[@\])\})"?$/;
 
 /** Splits the word of `${NAME:+word}`, which drops the separators at its ends. An unquoted list's fields are split again. */
-export function splitOperand(pieces: Piece[], word: Bash.Word, ifs: string): Piece[] {
-  const lists = listsIn(word);
-  const isQuoted = lists.some(isDoubleQuoted);
-  if (ifs === '' || lists.length === 0 || (!isQuoted && ifs.startsWith(' '))) return pieces;
+export function splitOperand(pieces: Piece[], lists: Lists, ifs: string): Piece[] {
+  const isQuoted = lists.has('quoted');
+  if (ifs === '' || lists.size === 0 || (!isQuoted && ifs.startsWith(' '))) return pieces;
   return joinFields(split(pieces, ifs), { kind: isQuoted ? 'break' : 'expanded', text: ' ' });
 }
 
 /** Returns whether to refuse the word of `${NAME:+word}`. `isQuoted` says that the whole parameter is in double quotes. */
 export function isIrregularDefault(
-  pieces: readonly Piece[],
-  word: Bash.Word,
+  { word, pieces, lists }: Operand,
   ifs: string,
   isQuoted: boolean,
 ): boolean {
-  const items = pieces.filter(({ role }) => role === 'list');
-  if (items.length === 0) return false;
-  // Bash splits at a separator behind a backslash, in spite of the quotes.
-  if (isQuoted) return [...ifs].some((it) => it !== '\n' && word.text.includes(`\\${it}`));
-  const unquoted = items.filter(({ kind }) => kind === 'expanded');
-  if (ifs === '' || ifs === DEFAULT_IFS || unquoted.length === 0) return false;
+  if (lists.size === 0) return false;
+  if (isQuoted) return exposesSeparator(word, ifs);
+  if (ifs === '' || ifs === DEFAULT_IFS) return false;
+  if (lists.has('nested') && pieces.some((it) => isDivisible(it, ifs))) return true;
+  // If `IFS` mixes blanks with other characters, blanks before the first separator or the end add or remove an empty field.
+  const next = /^\s+(.?)/s.exec(textOf(pieces))?.[1];
+  if (next !== undefined && ifs.includes(next) && /\s/.test(ifs) && /\S/.test(ifs)) return true;
+  const unquoted = pieces.filter(({ kind, role }) => role === 'list' && kind === 'expanded');
+  if (unquoted.length === 0) return false;
   return (
     unquoted.some(({ text }) => text === '' || hasSeparator(text, ifs)) ||
     word.text.includes('${!') ||
-    listsIn(word).some(isDoubleQuoted)
+    lists.has('quoted') ||
+    pieces.some(({ kind, role }) => role === 'list' && kind !== 'expanded')
   );
 }
 
-/** Returns whether to refuse a pattern or a replacement, because splitting and joining it may change its text. */
-export function isIrregularPattern(
-  pieces: readonly Piece[],
-  word: Bash.Word,
+/**
+ * Returns whether to refuse any operand while `IFS` is empty. What stands beside an unquoted list then decides whether Bash
+ * joins the items of `$*` with spaces, and whether an empty item ends a field. In a default value that is not split, even a
+ * lone `$*` is affected.
+ */
+export function isIrregularWithoutIfs(
+  { word, pieces }: Operand,
   ifs: string,
+  isUnsplitDefault: boolean = false,
 ): boolean {
-  const lists = listsIn(word);
-  const items = pieces.filter(({ role }) => role === 'list');
-  // `${#NAME[@]}` and `${NAME[@]:+word}` yield no items, but they make Bash split a list such as `$*` beside them.
-  if (lists.length === 0 && items.length === 0)
-    return (
-      ifs !== DEFAULT_IFS && word.text.includes('[@]') && pieces.some(({ kind }) => kind === 'gap')
-    );
-  if (pieces.some(({ role }) => role === 'separator')) return true;
-  if (items.some(({ kind, text }) => text === '' && kind !== 'none')) return true;
-  const divisible = pieces.filter(
-    ({ kind, text }) => (kind === 'literal' || kind === 'expanded') && hasSeparator(text, ifs),
+  if (ifs !== '' || !pieces.some(({ kind }) => kind === 'gap')) return false;
+  if (PLAIN_LIST.test(word.text)) return false;
+  if (PLAIN_LIST.test(word.text.replace('*', '@')))
+    return isUnsplitDefault || pieces.some(({ kind, text }) => kind !== 'gap' && text === '');
+  return word.text.includes('*') || pieces.some(isEmptyItem);
+}
+
+/** In spite of the quotes around a word, Bash splits it at a separator behind a backslash, and at a few others. */
+export function exposesSeparator(word: Word, ifs: string): boolean {
+  const literal = literalTextOf(word);
+  return [...ifs].some((it) =>
+    ':=~<>['.includes(it) ? literal.includes(it) : it !== '\n' && word.text.includes(`\\${it}`),
   );
-  if (ifs === DEFAULT_IFS)
-    return divisible.length > 0 && items.some(({ kind }) => kind !== 'expanded');
+}
+
+/** Returns the text of a word without its expansions. */
+function literalTextOf({ text, parts }: Word): string {
+  if (parts === undefined) return text;
+  const textIn = (part: Bash.WordPart): string => {
+    if (part.type === 'ParameterExpansion' && part.operation?.type === 'Default')
+      return literalTextOf(part.operation.operand);
+    return part.type.endsWith('Expansion') ? '' : literalTextOf(part);
+  };
+  return parts.map(textIn).join('');
+}
+
+/**
+ * Returns whether to refuse a pattern or a replacement, because splitting and joining it may change its text. `isNested` says
+ * that its parameter is itself in an operand or a here-document.
+ */
+export function isIrregularPattern(operand: Operand, ifs: string, isNested: boolean): boolean {
+  if (isIrregularWithoutIfs(operand, ifs)) return true;
+  const { word, pieces, lists } = operand;
+  const items = pieces.filter(({ role }) => role === 'list');
+  const hasGap = pieces.some(({ kind }) => kind === 'gap');
+  // Bash splits a list such as `$*` if it is beside `${#NAME[@]}`, or in the word of `${NAME:-word}`.
+  if (lists.size === 0)
+    return ifs !== DEFAULT_IFS && hasGap && (isNested || /\[@\]|\$\{[^}]+?[-+=]/.test(word.text));
+  if (pieces.some(({ role }) => role === 'separator')) return true;
+  if (items.some(isEmptyItem)) return true;
+  const divisible = pieces.filter((it) => isDivisible(it, ifs));
+  if (isNested && divisible.length > 0) return true;
+  const isWhole = divisible.length === 0 && !hasGap;
+  if (ifs === DEFAULT_IFS) return !isWhole && items.some(({ kind }) => kind !== 'expanded');
+  if (items.length === 0 && isWhole) return false;
   const [first, second] = expansionsIn(word);
   return (
     divisible.some(({ role }) => role !== 'list') ||
@@ -66,22 +115,35 @@ export function isIrregularPattern(
   );
 }
 
+/** Returns whether to refuse a word that is not split, such as that of `case`, because Bash splits it for its list. */
+export function isIrregularText(operand: Operand, ifs: string): boolean {
+  if (isIrregularWithoutIfs(operand, ifs)) return true;
+  const { word, pieces, lists } = operand;
+  if (lists.size === 0) return false;
+  if (ifs === DEFAULT_IFS && !lists.has('quoted') && !lists.has('nested')) return false;
+  if (lists.has('nested') && exposesSeparator(word, ifs)) return true;
+  const joints = pieces.filter(({ kind }) => kind === 'gap' || kind === 'break');
+  const losesItem =
+    joints.some(({ kind }) => kind === 'gap') &&
+    pieces.some(({ kind, text }) => kind === 'expanded' && text === '');
+  return (
+    losesItem ||
+    joints.some(({ text }) => text !== ' ') ||
+    pieces.some((it) => isDivisible(it, ifs))
+  );
+}
+
 /** Returns the parts of a word that may expand a parameter. */
-function expansionsIn({ parts = [] }: Bash.Word): Bash.WordPart[] {
+function expansionsIn({ parts = [] }: Word): Bash.WordPart[] {
   return parts.filter(({ type }) => !/^(?:Literal|Single|AnsiC|Command|Arith)/.test(type));
 }
 
-function listsIn(word: Bash.Word): Bash.WordPart[] {
-  return expansionsIn(word).filter(hasList);
+function isEmptyItem({ kind, role, text }: Piece): boolean {
+  return role === 'list' && kind !== 'none' && text === '';
 }
 
-function hasList(part: Bash.WordPart): boolean {
-  if (!isDoubleQuoted(part)) return LIST.test(part.text);
-  return part.parts.some(({ type, text }) => /^(?:Simple|Parameter)/.test(type) && LIST.test(text));
-}
-
-function isDoubleQuoted(part: Bash.WordPart): part is Bash.DoubleQuotedPart {
-  return part.type === 'DoubleQuoted';
+function isDivisible({ kind, text }: Piece, ifs: string): boolean {
+  return (kind === 'literal' || kind === 'expanded') && hasSeparator(text, ifs);
 }
 
 function hasSeparator(text: string, ifs: string): boolean {

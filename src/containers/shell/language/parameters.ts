@@ -5,9 +5,16 @@ import { unsupported } from '../process.ts';
 import { keyOf } from './arithmetic.ts';
 import { ifsOf, joinFields, type Piece, patternOf, textOf } from './fields.ts';
 import { Glob, hasStarInOpenBracket, type Span } from './glob.ts';
-import { isIrregularDefault, isIrregularPattern, splitOperand } from './operand-lists.ts';
+import {
+  isIrregularDefault,
+  isIrregularPattern,
+  isIrregularWithoutIfs,
+  type Lists,
+  type Operand,
+  splitOperand,
+} from './operand-lists.ts';
 import type { Context } from './shell-state.ts';
-import { assign, entriesOf, lookUp, NAME, unsetError } from './variables.ts';
+import { assign, DEFAULT_IFS, entriesOf, lookUp, NAME, unsetError } from './variables.ts';
 
 export type Parameter = Pick<Bash.ParameterExpansionPart, 'text' | 'parameter'> &
   Partial<Pick<Bash.ParameterExpansionPart, 'prefix' | 'index' | 'operation'>>;
@@ -20,7 +27,13 @@ export type Operands = {
   readonly isInDocument: boolean;
   /** Whether the word is going to be split into fields. */
   readonly isSplit: boolean;
-  expand(word: Bash.Word, isQuoted: boolean): Promise<Piece[]>;
+  /** Whether the word is the value of an assignment, or a here-string. */
+  readonly isAssigned: boolean;
+  /** Whether the parameter is within another `${…}`. */
+  readonly isInOperand: boolean;
+  /** Collects the lists of the word that holds the parameter, unless that is a command's own word. */
+  readonly lists: Lists | undefined;
+  expand(word: Bash.Word, isQuoted: boolean, isAssigned?: boolean): Promise<Operand>;
   calculate(word: Bash.Word): Promise<bigint>;
 };
 
@@ -37,15 +50,19 @@ export async function expandParameter(part: Parameter, operands: Operands): Prom
     throw unsupported(part.text);
   const target = await targetOf(part, operands);
   const entries = read(target, context);
-  const piecesOf = (texts: readonly string[]): Piece[] => joined(texts, target, part, operands);
+  const piecesOf = (texts: readonly string[]): Piece[] => {
+    if (target.list === '@') operands.lists?.add(isQuoted ? 'quoted' : 'unquoted');
+    return joined(texts, target, part, operands);
+  };
   const values = entries.map(([, value]) => value);
   if (prefix === '!' && target.name === part.parameter && target.list !== undefined) {
     if (operation !== undefined) throw unsupported(part.text);
     return piecesOf(entries.map(([key]) => key));
   }
   if (operation?.type === 'Default') {
-    const isNull = textOf(piecesOf(values)) === '' && operation.operator.startsWith(':');
-    const isSet = values.length > 0 && !isNull;
+    const isSet =
+      values.length > 0 &&
+      !(operation.operator.startsWith(':') && isNull(values, target, part, operands));
     if (isSet === operation.operator.endsWith('+'))
       return useOperand(target, part.text, operation, operands);
     return isSet || values.length === 0 ? piecesOf(values) : piecesOf(['']);
@@ -77,7 +94,7 @@ async function targetOf(part: Parameter, operands: Operands): Promise<Target> {
   if (!/^(?:[A-Za-z_]\w*|\d+|[-@*#?$!])$/.test(name)) throw unsupported(part.text);
   const list = index?.text ?? name;
   if (list === '@' || list === '*') return { name, list };
-  const subscript = index && textOf(await operands.expand(index, false));
+  const subscript = index && textOf((await operands.expand(index, false)).pieces);
   const key = subscript === undefined ? {} : { key: keyOf(name, subscript, shell) };
   if (prefix !== '!') return { name, ...key };
   const reference = lookUp(shell, name, key.key) ?? '';
@@ -92,6 +109,20 @@ function read({ name, key, list }: Target, { shell }: Context): Entry[] {
   if (list !== undefined) return entriesOf(shell, name);
   const value = lookUp(shell, name, key);
   return value === undefined ? [] : [['0', value]];
+}
+
+/** In the value of an assignment, Bash quotes the empty items of a list, which then count as text. */
+function isNull(
+  values: readonly string[],
+  target: Target,
+  part: Parameter,
+  operands: Operands,
+): boolean {
+  if (textOf(joined(values, target, part, operands)) !== '') return false;
+  if (target.list === undefined || operands.isQuoted) return true;
+  const dependsOnIfs = !operands.isSplit && ifsOf(operands.context) !== DEFAULT_IFS;
+  if (operands.isInOperand || dependsOnIfs) throw unsupported(part.text);
+  return !operands.isAssigned;
 }
 
 function joined(
@@ -166,12 +197,15 @@ async function useOperand(
 ): Promise<Piece[]> {
   const { name, key, list } = target;
   if (operator.endsWith('?')) throw unsetError(name);
-  const pieces = await operands.expand(operand, operands.isQuoted);
+  const result = await operands.expand(operand, operands.isQuoted, operator.endsWith('='));
+  const { pieces, lists } = result;
+  const ifs = ifsOf(operands.context);
   if (
-    operands.isSplit &&
-    isIrregularDefault(pieces, operand, ifsOf(operands.context), operands.isQuoted)
+    isIrregularWithoutIfs(result, ifs, !operands.isSplit) ||
+    (operands.isSplit && isIrregularDefault(result, ifs, operands.isQuoted))
   )
     throw unsupported(text);
+  if (lists.size > 0) operands.lists?.add('nested').add(operands.isQuoted ? 'quoted' : 'unquoted');
   if (operator.endsWith('=')) {
     if (list !== undefined || !NAME.test(name)) throw unsupported(`\${${name}${operator}}`);
     assign(operands.context.shell, name, textOf(pieces), key);
@@ -184,11 +218,10 @@ async function useOperand(
     .filter(({ kind }) => kind !== 'none' || operands.isQuoted)
     .map((it): Piece => (it.kind === 'literal' ? { ...it, kind: 'expanded' } : it));
   if (!operands.isSplit || operands.isQuoted) return expanded;
+  const fields = splitOperand(expanded, lists, ifs);
+  if (fields.some(({ kind }) => kind === 'break')) operands.lists?.add('quoted');
   // An expansion to nothing still makes Bash split the word.
-  return [
-    { kind: 'expanded', text: '' },
-    ...splitOperand(expanded, operand, ifsOf(operands.context)),
-  ];
+  return [{ kind: 'expanded', text: '' }, ...fields];
 }
 
 async function slice(
@@ -229,9 +262,10 @@ async function modifierOf(
   operands: Operands,
 ): Promise<(value: string) => string> {
   const expand = async (word: Bash.Word): Promise<Piece[]> => {
-    const pieces = await operands.expand(word, false);
-    if (isIrregularPattern(pieces, word, ifsOf(operands.context))) throw unsupported(text);
-    return pieces;
+    const operand = await operands.expand(word, false);
+    const isNested = operands.isInOperand || operands.isInDocument;
+    if (isIrregularPattern(operand, ifsOf(operands.context), isNested)) throw unsupported(text);
+    return operand.pieces;
   };
   if (operation?.type === 'Remove') {
     const glob = new Glob(patternOf(await expand(operation.operand)));

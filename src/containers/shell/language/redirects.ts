@@ -65,7 +65,11 @@ function findStream(operator: string, target: string, { shell }: Scope): Stream 
 async function open(node: Bash.Redirection, target: string, scope: Scope): Promise<Stream> {
   if (node.type === 'HereDoc') return { read: inputOf(await documentOf(node, scope)) };
   if (node.type === 'HereString')
-    return { read: inputOf(`${node.target ? await expandText(node.target, scope) : ''}\n`) };
+    return {
+      read: inputOf(
+        `${node.target ? await expandText(node.target, { ...scope, isAssigned: true }) : ''}\n`,
+      ),
+    };
   const { operator } = node;
   const process = refreshed(scope);
   const [, host, port = ''] = /^\/dev\/tcp\/(.+)\/(\d+)$/.exec(target) ?? [];

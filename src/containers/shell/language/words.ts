@@ -9,7 +9,7 @@ import { unsupported } from '../process.ts';
 import { evaluate } from './arithmetic.ts';
 import { expandBraces } from './braces.ts';
 import { fieldsOf, ifsOf, inQuotes, type Piece, patternOf, split, textOf } from './fields.ts';
-import { LIST } from './operand-lists.ts';
+import { exposesSeparator, isIrregularText, type Lists, type Operand } from './operand-lists.ts';
 import { expandParameter, type Parameter } from './parameters.ts';
 import type { Context } from './shell-state.ts';
 import { lookUp } from './variables.ts';
@@ -24,6 +24,11 @@ export type Scope = Context & {
   readonly isSplit?: boolean;
   /** True for the arguments of an `echo` into the container's log. */
   readonly isLogged?: boolean;
+  /** True for the value of an assignment, and for a here-string. */
+  readonly isAssigned?: boolean;
+  readonly isInOperand?: boolean;
+  /** Collects the lists of an operand or a here-document. */
+  readonly lists?: Lists;
 };
 
 type Word = Pick<Bash.Word, 'parts' | 'text' | 'value'>;
@@ -53,13 +58,18 @@ export async function expandFields(words: readonly Bash.Word[], scope: Scope): P
 
 /** Returns the text of a word that is not split, such as that of `case`. */
 export async function expandText(word: Word, scope: Scope): Promise<string> {
-  return textOf(await expandPieces(word, scope));
+  return textOf(await expandUnsplit(word, scope));
 }
 
 /** Returns the value of an assignment, in which a tilde may also follow a colon. */
 export async function expandValue(word: Word, scope: Scope): Promise<string> {
   return textOf(
-    await expandParts(partsOf(word), false, scope, /(?<=^|:)~(?=(?:\\\n)*(?:[/:]|$))/g),
+    await expandParts(
+      partsOf(word),
+      false,
+      { ...scope, isAssigned: true },
+      /(?<=^|:)~(?=(?:\\\n)*(?:[/:]|$))/g,
+    ),
   );
 }
 
@@ -69,7 +79,7 @@ export async function expandPattern(
   scope: Scope,
   quote?: (text: string) => string,
 ): Promise<string> {
-  return patternOf(await expandPieces(word, scope), quote);
+  return patternOf(await expandUnsplit(word, scope), quote);
 }
 
 /**
@@ -77,8 +87,20 @@ export async function expandPattern(
  * word and joins the fields with spaces, which changes the lists such as `$*` in it.
  */
 export async function expandDocument(text: string, scope: Scope): Promise<string> {
-  const pieces = await expandParts(parseDocument(text), true, { ...scope, isInDocument: true });
-  if (!LIST.test(text)) return textOf(pieces);
+  const lists: Lists = new Set();
+  const document = parseDocument(text);
+  const pieces = await expandParts(document, true, {
+    ...scope,
+    isInDocument: true,
+    lists,
+  });
+  if (lists.size === 0) return textOf(pieces);
+  for (const part of document)
+    if (
+      part.type === 'ParameterExpansion' &&
+      exposesSeparator({ text: '', parts: [part] }, ifsOf(scope))
+    )
+      throw unsupported(part.text);
   const parts = pieces.flatMap((it): Piece[] =>
     it.text === '' ? [] : [it.kind === 'expanded' ? it : { kind: 'quoted', text: it.text }],
   );
@@ -124,6 +146,14 @@ function parseDocument(text: string): readonly Part[] {
 
 function partsOf({ parts, text, value }: Word): readonly Part[] {
   return parts ?? [{ type: 'Literal', text, value }];
+}
+
+async function expandUnsplit(word: Word, scope: Scope): Promise<Piece[]> {
+  if (scope.isAssigned) return expandPieces(word, scope);
+  const lists: Lists = new Set();
+  const pieces = await expandPieces(word, { ...scope, lists });
+  if (isIrregularText({ word, pieces, lists }, ifsOf(scope))) throw unsupported(word.text);
+  return pieces;
 }
 
 function expandPieces(word: Word, scope: Scope): Promise<Piece[]> {
@@ -268,6 +298,27 @@ function decodedIn({ operation }: Parameter): string {
   return operation?.type === 'Default' ? partsOf(operation.operand).map(valueIn).join('') : '';
 }
 
+async function expandOperand(word: Bash.Word, isQuoted: boolean, outer: Scope): Promise<Operand> {
+  const lists: Lists = new Set();
+  const scope = { ...outer, isInOperand: true, lists };
+  if (!isQuoted) return { word, lists, pieces: await expandPieces(word, scope) };
+  const parts = partsOf(word).flatMap((it) => requoted(it, scope.isInDocument ?? false));
+  if (extendsName(partsOf(word))) throw unsupported(word.text);
+  return { word, lists, pieces: await expandParts(parts, true, scope) };
+}
+
+/** Bash removes the inner quotes of `"${NAME:+"$a"b}"` first, and then reads the variable `ab`. */
+function extendsName(parts: readonly Part[]): boolean {
+  const flat = parts
+    .flatMap((it): readonly Part[] => (it.type === 'DoubleQuoted' ? it.parts : [it]))
+    .filter(({ text }) => text !== '');
+  return flat.some(({ type, text }, at) => {
+    const next = flat[at + 1]?.text ?? '';
+    if (type === 'SimpleExpansion') return /^\$[A-Za-z_]/.test(text) && /^\w/.test(next);
+    return type === 'Literal' && /(?<!\\)(?:\\\\)*\$$/.test(text) && /^[-\w{([$@*#?!]/.test(next);
+  });
+}
+
 function expandVariable(part: Parameter, isQuoted: boolean, scope: Scope): Promise<Piece[]> {
   const { isInDocument = false, isDeclaration = false, isSplit = false } = scope;
   if (isQuoted && leavesQuoteOpen(part, isInDocument)) throw unsupported(part.text);
@@ -277,14 +328,11 @@ function expandVariable(part: Parameter, isQuoted: boolean, scope: Scope): Promi
     isQuoted,
     isInDocument,
     isSplit,
-    expand: (word, isInQuotes) =>
-      isInQuotes
-        ? expandParts(
-            partsOf(word).flatMap((it) => requoted(it, isInDocument)),
-            true,
-            scope,
-          )
-        : expandPieces(word, scope),
+    isAssigned: scope.isAssigned ?? false,
+    isInOperand: scope.isInOperand ?? false,
+    lists: scope.lists,
+    expand: (word, isInQuotes, isAssigned) =>
+      expandOperand(word, isInQuotes, isAssigned ? { ...scope, isSplit: false } : scope),
     calculate: (word) => expandArithmetic(word.text, scope),
   });
 }
