@@ -71,7 +71,8 @@ async function judge(program, [, name, role, kind], version) {
       output,
     );
   else if (name === 'until-complete') {
-    // It stops reading before a repeat or a rebalance reaches it, and its refused input can only end in a question.
+    // The program stops reading before a repeat or a rebalance reaches it. The check cannot tell whether a test should retry
+    // its own refused input, so it reports that point as the risk `writeNotRetried`.
     const kinds = covered.map((it) => it.kind).sort();
     assert.deepEqual(kinds, ['rollingRestart', 'rollingRestart', 'slowAck'], output);
     assert.ok(

@@ -60,11 +60,12 @@ export class Comparison {
       const { script, real, verdict, before = verdict } = result;
       const seed = at < examples.length ? null : firstSeed + at - examples.length;
       const mayBeRefused = verdict === 'refused' && seed !== null && before !== 'identical';
+      const isExcused = verdict === 'unanswered' && name === 'grep' && seed !== null && !record;
       recorded.push({ script, real, ...(mayBeRefused && { mayBeRefused }) });
       if (report !== undefined && (verdict !== 'identical' || before !== verdict))
         appendFileSync(report, `${JSON.stringify({ name, seed, ...result })}\n`);
       if (verdict === 'identical' || mayBeRefused) totals.passed++;
-      else if (verdict === 'unanswered' && name === 'grep') show(`${name}, seed ${seed}`, result);
+      else if (isExcused) show(`${name}, seed ${seed}`, result);
       else if (totals.failed++ < SHOWN_FAILURES_MAX)
         show(seed === null ? `an example of ${name}` : `${name}, seed ${seed}`, result);
     }
@@ -104,7 +105,7 @@ export class Comparison {
   }
 }
 
-/** A script that the real programs did not finish has no answer to compare with. It fails, except in the case `grep`. */
+/** A script that the real programs did not finish has no answer to compare with. */
 function judge(outcome: Outcome, real: Answer): Result['verdict'] {
   const verdict = verdictOf(outcome, real);
   return verdict === 'different' && isOutOfTime(real) && !('crash' in outcome)

@@ -1,6 +1,6 @@
 // Runs generated scripts in the interpreter and in the real Bash, with GNU's tools and jq, and compares the output, the
 // exit code and the files. Each script must be identical or refused. There is one case for each generator.
-// A pattern on which GNU's grep runs out of CPU time is printed, and counts as neither passed nor failed.
+// A generated pattern on which GNU's grep runs out of CPU time is printed, and fails only under `--record`.
 //
 //   --count N        the number of scripts, shared among the selected cases (default: 1,000, or 20,000 with --all)
 //   --seed N         the seed of each generator's first script (default: 1, or a fresh one with --all)
