@@ -284,12 +284,13 @@ async function runIf(node: Bash.If, context: Context): Promise<number> {
 
 async function runCase({ word, items }: Bash.Case, context: Context): Promise<number> {
   const scope = scopeOf(context);
-  const text = await expandText(word, scope);
+  const text = await expandText(word, { ...scope, inCase: 'subject' });
   for (const { pattern, body, terminator = ';;' } of items) {
     if (terminator !== ';;') throw unsupported(terminator);
     for (const it of pattern) {
       await pace(context.signal);
-      if (new Glob(await expandPattern(it, scope)).matches(text)) return run(body, context);
+      const glob = new Glob(await expandPattern(it, { ...scope, inCase: 'pattern' }));
+      if (glob.matches(text)) return run(body, context);
     }
   }
   return 0;

@@ -15,8 +15,11 @@ import { DEFAULT_IFS, lookUp } from './variables.ts';
 export type Piece = {
   readonly kind: 'quoted' | 'literal' | 'expanded' | 'break' | 'gap' | 'none';
   readonly text: string;
-  /** `list` comes from a list such as `$@`. In quotes, `joined` is all of `$*`, and `separator` divides `${*:2}`. */
-  readonly role?: 'list' | 'joined' | 'separator';
+  /**
+   * `list` comes from a list such as `$@`. In quotes, `joined` is all of `$*`, `separator` divides `${*:2}`, and `emptied` is
+   * the empty result of an operator, as in `${NAME##*}`.
+   */
+  readonly role?: 'list' | 'joined' | 'separator' | 'emptied';
 };
 
 export function textOf(pieces: readonly Piece[]): string {
@@ -31,7 +34,7 @@ export function textOf(pieces: readonly Piece[]): string {
 export function inQuotes(pieces: readonly Piece[], ifs: string): Piece[] {
   const has = (role: Piece['role']): boolean => pieces.some((it) => it.role === role);
   const keepsField = ({ kind, text, role }: Piece): boolean =>
-    text !== '' || (kind === 'quoted' && (role === 'list' || role === 'joined'));
+    text !== '' || (kind === 'quoted' && role !== undefined && role !== 'separator');
   const none: Piece = { kind: 'none', text: '', role: 'list' };
   if (ifs !== '' && has('list') && has('separator')) {
     const exposed = pieces

@@ -20,6 +20,7 @@ export type Operand = {
   readonly lists: Lists;
 };
 
+const ANY_LIST = /\$\{?!?(?:\w+\[)?[@*]/;
 const PLAIN_LIST = /^"?\$(?:@|\{(?:@|\w+\[@\])\})"?$/;
 
 /** Splits the word of `${NAME:+word}`, which drops the separators at its ends. An unquoted list's fields are split again. */
@@ -41,7 +42,7 @@ export function isIrregularDefault(
   if (lists.has('nested') && pieces.some((it) => isDivisible(it, ifs))) return true;
   // If `IFS` mixes blanks with other characters, blanks before the first separator or the end add or remove an empty field.
   const next = /^\s+(.?)/s.exec(textOf(pieces))?.[1];
-  if (next !== undefined && ifs.includes(next) && /\s/.test(ifs) && /\S/.test(ifs)) return true;
+  if (next !== undefined && ifs.includes(next) && isMixed(ifs)) return true;
   const unquoted = pieces.filter(({ kind, role }) => role === 'list' && kind === 'expanded');
   if (unquoted.length === 0) return false;
   return (
@@ -120,22 +121,45 @@ export function isIrregularText(operand: Operand, ifs: string): boolean {
   if (isIrregularWithoutIfs(operand, ifs)) return true;
   const { word, pieces, lists } = operand;
   if (lists.size === 0) return false;
-  if (ifs === DEFAULT_IFS && !lists.has('quoted') && !lists.has('nested')) return false;
   if (lists.has('nested') && exposesSeparator(word, ifs)) return true;
-  const joints = pieces.filter(({ kind }) => kind === 'gap' || kind === 'break');
-  const losesItem =
-    joints.some(({ kind }) => kind === 'gap') &&
-    pieces.some(({ kind, text }) => kind === 'expanded' && text === '');
+  if (ifs === DEFAULT_IFS && !lists.has('quoted')) return false;
+  const gaps = pieces.filter(({ kind }) => kind === 'gap');
+  const hasEmpty = pieces.some(({ kind, text }) => kind === 'expanded' && text === '');
   return (
-    losesItem ||
-    joints.some(({ text }) => text !== ' ') ||
-    pieces.some((it) => isDivisible(it, ifs))
+    gaps.some(({ text }) => hasEmpty || text !== ' ') || pieces.some((it) => isDivisible(it, ifs))
   );
+}
+
+/** In `case`, Bash cuts a pattern after a list's first item, and may keep its internal mark for an empty text beside others. */
+export function isIrregularInCase(
+  { word, pieces, lists }: Operand,
+  ifs: string,
+  isPattern: boolean,
+): boolean {
+  const isCut = ({ kind }: Piece): boolean =>
+    kind === 'break' || (kind === 'gap' && lists.has('quoted'));
+  if (isPattern && pieces.some(isCut)) return true;
+  const { parts = [], text } = word;
+  if (parts.length === 1 && (parts[0]!.type === 'DoubleQuoted' || textOf(pieces) === ''))
+    return false;
+  if (pieces.some((it) => it.kind === 'quoted' && it.role !== undefined && it.text === ''))
+    return true;
+  if (
+    parts.some(
+      (it) => it.type === 'ParameterExpansion' && /^[^#%/]*""|"\$\{?(?:\w+\[)?\*/.test(it.text),
+    )
+  )
+    return true;
+  return parts.length > 1 && ANY_LIST.test(text) && (ifs === '' || /\$\{[^}]+[-+/]/.test(text));
 }
 
 /** Returns the parts of a word that may expand a parameter. */
 function expansionsIn({ parts = [] }: Word): Bash.WordPart[] {
   return parts.filter(({ type }) => !/^(?:Literal|Single|AnsiC|Command|Arith)/.test(type));
+}
+
+function isMixed(ifs: string): boolean {
+  return /\s/.test(ifs) && /\S/.test(ifs);
 }
 
 function isEmptyItem({ kind, role, text }: Piece): boolean {

@@ -33,7 +33,7 @@ export type Operands = {
   readonly isInOperand: boolean;
   /** Collects the lists of the word that holds the parameter, unless that is a command's own word. */
   readonly lists: Lists | undefined;
-  expand(word: Bash.Word, isQuoted: boolean, isAssigned?: boolean): Promise<Operand>;
+  expand(word: Bash.Word, isQuoted: boolean, staysWhole?: boolean): Promise<Operand>;
   calculate(word: Bash.Word): Promise<bigint>;
 };
 
@@ -77,6 +77,8 @@ export async function expandParameter(part: Parameter, operands: Operands): Prom
   if (operation === undefined || (values.length === 0 && !/^[@*]$/.test(target.name)))
     return piecesOf(values);
   if (operation.type === 'Slice') return piecesOf(await slice(entries, target, part, operands));
+  if (operation.type === 'Remove' && target.list === undefined && values[0] === '')
+    return piecesOf([]);
   const modify = await modifierOf(part, operands);
   let size = 0;
   for (const [at, value] of values.entries()) {
@@ -120,9 +122,13 @@ function isNull(
 ): boolean {
   if (textOf(joined(values, target, part, operands)) !== '') return false;
   if (target.list === undefined || operands.isQuoted) return true;
-  const dependsOnIfs = !operands.isSplit && ifsOf(operands.context) !== DEFAULT_IFS;
-  if (operands.isInOperand || dependsOnIfs) throw unsupported(part.text);
-  return !operands.isAssigned;
+  const { context, isAssigned, isInOperand, isSplit } = operands;
+  // The real `sh` may be a shell without that rule.
+  const isUncertain = isAssigned
+    ? ifsOf(context) === '' || context.shell.options.has('posix')
+    : !isSplit && ifsOf(context) !== DEFAULT_IFS;
+  if (isInOperand || isUncertain) throw unsupported(part.text);
+  return !isAssigned;
 }
 
 function joined(
@@ -135,7 +141,9 @@ function joined(
   const { isQuoted } = operands;
   const kind = isQuoted ? 'quoted' : 'expanded';
   checkSize(texts.reduce((sum, it) => sum + it.length, 0));
-  if (list === undefined) return [{ kind, text: texts[0] ?? '' }];
+  const isEmptied = isQuoted && texts[0] === '' && operatorOf(part) !== 'Default';
+  if (list === undefined)
+    return [{ kind, text: texts[0] ?? '', ...(isEmptied && { role: 'emptied' }) }];
   const separator = separatorOf(target, part, operands);
   if (isQuoted && list === '*' && operands.isInDocument)
     return joinedInDocument(texts, separator, target, part);
@@ -205,7 +213,8 @@ async function useOperand(
     (operands.isSplit && isIrregularDefault(result, ifs, operands.isQuoted))
   )
     throw unsupported(text);
-  if (lists.size > 0) operands.lists?.add('nested').add(operands.isQuoted ? 'quoted' : 'unquoted');
+  const isQuoted = operands.isQuoted || (!operands.isSplit && lists.has('quoted'));
+  if (lists.size > 0) operands.lists?.add('nested').add(isQuoted ? 'quoted' : 'unquoted');
   if (operator.endsWith('=')) {
     if (list !== undefined || !NAME.test(name)) throw unsupported(`\${${name}${operator}}`);
     assign(operands.context.shell, name, textOf(pieces), key);

@@ -9,7 +9,13 @@ import { unsupported } from '../process.ts';
 import { evaluate } from './arithmetic.ts';
 import { expandBraces } from './braces.ts';
 import { fieldsOf, ifsOf, inQuotes, type Piece, patternOf, split, textOf } from './fields.ts';
-import { exposesSeparator, isIrregularText, type Lists, type Operand } from './operand-lists.ts';
+import {
+  exposesSeparator,
+  isIrregularInCase,
+  isIrregularText,
+  type Lists,
+  type Operand,
+} from './operand-lists.ts';
 import { expandParameter, type Parameter } from './parameters.ts';
 import type { Context } from './shell-state.ts';
 import { lookUp } from './variables.ts';
@@ -27,6 +33,7 @@ export type Scope = Context & {
   /** True for the value of an assignment, and for a here-string. */
   readonly isAssigned?: boolean;
   readonly isInOperand?: boolean;
+  readonly inCase?: 'subject' | 'pattern';
   /** Collects the lists of an operand or a here-document. */
   readonly lists?: Lists;
 };
@@ -100,7 +107,9 @@ export async function expandDocument(text: string, scope: Scope): Promise<string
       part.type === 'ParameterExpansion' &&
       exposesSeparator({ text: '', parts: [part] }, ifsOf(scope))
     )
-      throw unsupported(part.text);
+      throw new NeedsDockerError(
+        `it has ${part.text} and a list in a here-document, and \`IFS\` splits both`,
+      );
   const parts = pieces.flatMap((it): Piece[] =>
     it.text === '' ? [] : [it.kind === 'expanded' ? it : { kind: 'quoted', text: it.text }],
   );
@@ -152,8 +161,11 @@ async function expandUnsplit(word: Word, scope: Scope): Promise<Piece[]> {
   if (scope.isAssigned) return expandPieces(word, scope);
   const lists: Lists = new Set();
   const pieces = await expandPieces(word, { ...scope, lists });
-  if (isIrregularText({ word, pieces, lists }, ifsOf(scope))) throw unsupported(word.text);
-  return pieces;
+  const operand = { word, pieces, lists };
+  if (isIrregularText(operand, ifsOf(scope))) throw unsupported(word.text);
+  if (scope.inCase && isIrregularInCase(operand, ifsOf(scope), scope.inCase === 'pattern'))
+    throw unsupported(word.text);
+  return pieces.map((it) => (it.kind === 'break' ? { ...it, text: ' ' } : it));
 }
 
 function expandPieces(word: Word, scope: Scope): Promise<Piece[]> {
@@ -331,8 +343,8 @@ function expandVariable(part: Parameter, isQuoted: boolean, scope: Scope): Promi
     isAssigned: scope.isAssigned ?? false,
     isInOperand: scope.isInOperand ?? false,
     lists: scope.lists,
-    expand: (word, isInQuotes, isAssigned) =>
-      expandOperand(word, isInQuotes, isAssigned ? { ...scope, isSplit: false } : scope),
+    expand: (word, isInQuotes, staysWhole) =>
+      expandOperand(word, isInQuotes, staysWhole ? { ...scope, isSplit: false } : scope),
     calculate: (word) => expandArithmetic(word.text, scope),
   });
 }
