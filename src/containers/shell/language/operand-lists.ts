@@ -70,6 +70,13 @@ export function isIrregularWithoutIfs(
   return word.text.includes('*') || pieces.some(isEmptyItem);
 }
 
+/** In a here-document, Bash drops the blanks at the ends of `$*` if another list is in the same default value. */
+export function isIrregularInDocument({ pieces, lists }: Operand): boolean {
+  return (
+    lists.size > 0 && pieces.some(({ kind, text }) => kind === 'expanded' && /^\s|\s$/.test(text))
+  );
+}
+
 /** In spite of the quotes around a word, Bash splits it at a separator behind a backslash, and at a few others. */
 export function exposesSeparator(word: Word, ifs: string): boolean {
   const literal = literalTextOf(word);

@@ -7,6 +7,7 @@ import { ifsOf, joinFields, type Piece, patternOf, textOf } from './fields.ts';
 import { Glob, hasStarInOpenBracket, type Span } from './glob.ts';
 import {
   isIrregularDefault,
+  isIrregularInDocument,
   isIrregularPattern,
   isIrregularWithoutIfs,
   type Lists,
@@ -31,7 +32,7 @@ export type Operands = {
   readonly isAssigned: boolean;
   /** Whether the parameter is within another `${…}`. */
   readonly isInOperand: boolean;
-  /** Collects the lists of the word that holds the parameter, unless that is a command's own word. */
+  /** Collects the lists of the word that holds the parameter, where they can change how it is split. */
   readonly lists: Lists | undefined;
   expand(word: Bash.Word, isQuoted: boolean, staysWhole?: boolean): Promise<Operand>;
   calculate(word: Bash.Word): Promise<bigint>;
@@ -210,6 +211,7 @@ async function useOperand(
   const ifs = ifsOf(operands.context);
   if (
     isIrregularWithoutIfs(result, ifs, !operands.isSplit) ||
+    (operands.isInDocument && isIrregularInDocument(result)) ||
     (operands.isSplit && isIrregularDefault(result, ifs, operands.isQuoted))
   )
     throw unsupported(text);

@@ -34,7 +34,7 @@ export type Scope = Context & {
   readonly isAssigned?: boolean;
   readonly isInOperand?: boolean;
   readonly inCase?: 'subject' | 'pattern';
-  /** Collects the lists of an operand or a here-document. */
+  /** Collects the lists of an operand, a here-document or a word that is not split. */
   readonly lists?: Lists;
 };
 
@@ -312,9 +312,11 @@ function decodedIn({ operation }: Parameter): string {
 
 async function expandOperand(word: Bash.Word, isQuoted: boolean, outer: Scope): Promise<Operand> {
   const lists: Lists = new Set();
-  const scope = { ...outer, isInOperand: true, lists };
+  // A pattern or a replacement is expanded like any other word, also in a here-document.
+  const isInDocument = isQuoted && (outer.isInDocument ?? false);
+  const scope = { ...outer, isInDocument, isInOperand: true, lists };
   if (!isQuoted) return { word, lists, pieces: await expandPieces(word, scope) };
-  const parts = partsOf(word).flatMap((it) => requoted(it, scope.isInDocument ?? false));
+  const parts = partsOf(word).flatMap((it) => requoted(it, isInDocument));
   if (extendsName(partsOf(word))) throw unsupported(word.text);
   return { word, lists, pieces: await expandParts(parts, true, scope) };
 }
