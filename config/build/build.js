@@ -7,6 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { builtCommit, isBuildCurrent, markBuilt } from './build-state.js';
 import { findCommit, writeCommit } from './commit.js';
+import { exclusively } from './exclusively.js';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const bundler = join(root, 'node_modules', 'rolldown');
@@ -21,10 +22,12 @@ if (readFileSync(join(root, 'package.json'), 'utf8').includes('"prepare-clone":'
 // A commit alone changes no source, so a build normally keeps the commit from which it was made. A release must name its own.
 const hasOtherCommit = () =>
   process.argv.includes('--exact-commit') && builtCommit() !== findCommit(root);
+const needsBuild = () => !isBuildCurrent() || hasOtherCommit();
 
-if (!isBuildCurrent() || hasOtherCommit()) {
+if (needsBuild()) {
   if (existsSync(bundler)) {
-    await build();
+    // Another process may have built while this one waited.
+    await exclusively('build', () => (needsBuild() ? build() : undefined));
   } else {
     // An install without development dependencies builds elsewhere, so it must not fail here.
     console.error('odradek: not built: the build requires the development dependencies');

@@ -5,12 +5,21 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, statSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { exclusively } from './exclusively.js';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const installedMark = join(root, 'node_modules', '.package-lock.json');
 
 const lockMs = statSync(join(root, 'package-lock.json')).mtimeMs;
-if (!existsSync(installedMark) || statSync(installedMark).mtimeMs < lockMs) {
+const needsInstall = () => !existsSync(installedMark) || statSync(installedMark).mtimeMs < lockMs;
+
+// Another process may have installed while this one waited.
+if (needsInstall())
+  await exclusively('installation', () => (needsInstall() ? install() : undefined));
+// The quick tests run on the sources and pass `--no-build`.
+if (!process.argv.includes('--no-build')) await import('./build.js');
+
+function install() {
   console.error(
     'odradek: installing dependencies from package-lock.json, and then building; later runs skip both',
   );
@@ -25,5 +34,3 @@ if (!existsSync(installedMark) || statSync(installedMark).mtimeMs < lockMs) {
   const now = new Date();
   utimesSync(installedMark, now, now);
 }
-// The quick tests run on the sources and pass `--no-build`.
-if (!process.argv.includes('--no-build')) await import('./build.js');

@@ -1,9 +1,19 @@
-// Tests config/build/build.js, which runs after an install in a clone.
-import { execFileSync, spawnSync } from 'node:child_process';
-import { copyFileSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+// Tests config/build/set-up.js, which prepares a clone, and build.js, which also runs after an install.
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
+import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { beforeEach, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -13,7 +23,9 @@ const FILES = [
   'config/build/build.js',
   'config/build/build-state.js',
   'config/build/commit.js',
+  'config/build/exclusively.js',
   'config/build/packed-scripts.js',
+  'config/build/set-up.js',
 ];
 
 let clone: string;
@@ -44,13 +56,17 @@ it('restores package.json after a pack that was interrupted', () => {
   expect(statSync(path).mtimeMs).toBeCloseTo(mtimeMs, 0);
 });
 
-/** Builds with a compiler that runs this script. Returns what the build has printed. */
-function buildWith(script: string): string {
+function installCompiler(script: string): void {
   mkdirSync(join(clone, 'node_modules/rolldown'), { recursive: true });
   writeFileSync(
     join(clone, 'node_modules/compile.mjs'),
     `import fs from 'node:fs'; export function compileSources() { fs.mkdirSync('dist'); ${script} }`,
   );
+}
+
+/** Builds with a compiler that runs this script. Returns what the build has printed. */
+function buildWith(script: string): string {
+  installCompiler(script);
   const { status, stderr } = spawnSync(process.execPath, ['config/build/build.js'], {
     cwd: clone,
     encoding: 'utf8',
@@ -86,3 +102,74 @@ it.each(['src/saved.ts', 'package-lock.json'])(
     expect(buildWith('')).not.toContain('building');
   },
 );
+
+describe('several processes in one clone', () => {
+  /** Records a run, and then blocks until the test creates the file `go`. */
+  const BLOCK = `fs.appendFileSync('runs', 'run ');
+    while (!fs.existsSync('go')) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);`;
+  const lockFiles = () => readdirSync(clone).filter((name) => name.startsWith('.lock-'));
+
+  function start(args: string[], env = process.env) {
+    const child = spawn(process.execPath, args, { cwd: clone, env });
+    const started = { child, stderr: '', ended: new Promise((end) => child.once('close', end)) };
+    child.stderr.on('data', (chunk) => {
+      started.stderr += chunk;
+    });
+    onTestFinished(() => void child.kill());
+    return started;
+  }
+
+  async function expectOneRun(args: string[], env = process.env) {
+    const all = [1, 2, 3, 4].map(() => start(args, env));
+    await expect.poll(() => all.every(({ stderr }) => stderr !== '')).toBe(true);
+    writeFileSync(join(clone, 'go'), '');
+    const statuses = await Promise.all(all.map(({ ended }) => ended));
+    expect(readFileSync(join(clone, 'runs'), 'utf8')).toBe('run ');
+    expect(statuses).toEqual([0, 0, 0, 0]);
+    expect(all.map(({ stderr }) => stderr).join()).toContain('odradek: waiting for another');
+    expect(lockFiles()).toEqual([]);
+  }
+
+  it('build once', async () => {
+    removeBuild();
+    installCompiler(BLOCK);
+    await expectOneRun(['config/build/build.js']);
+  });
+
+  it('install once', async () => {
+    const tools = temporaryDirectory();
+    writeFileSync(
+      join(tools, 'npm'),
+      `#!/usr/bin/env node\nconst fs = require('node:fs'); ${BLOCK}
+      fs.mkdirSync('node_modules', { recursive: true }); fs.writeFileSync('node_modules/.package-lock.json', '');`,
+      { mode: 0o755 },
+    );
+    writeFileSync(join(tools, 'npm.cmd'), '@node "%~dp0npm"');
+    writeFileSync(join(clone, 'package-lock.json'), '');
+    await expectOneRun(['config/build/set-up.js', '--no-build'], {
+      ...process.env,
+      PATH: `${tools}${delimiter}${process.env['PATH']}`,
+    });
+  });
+
+  it('do not wait for a build that was killed', async () => {
+    removeBuild();
+    installCompiler(BLOCK);
+    const { child, ended } = start(['config/build/build.js']);
+    await expect.poll(() => existsSync(join(clone, 'runs'))).toBe(true);
+    child.kill('SIGKILL');
+    await ended;
+    expect(lockFiles()).toHaveLength(1);
+    expect(buildWith('')).toMatch(/^odradek: building/);
+    expect(lockFiles()).toEqual([]);
+  });
+
+  it('do not wait for an old lock whose process ID belongs to another program', () => {
+    removeBuild();
+    const lock = join(clone, `.lock-build-${process.pid}`);
+    writeFileSync(lock, '');
+    utimesSync(lock, 0, 0);
+    expect(buildWith('')).toMatch(/^odradek: building/);
+    expect(lockFiles()).toEqual([]);
+  });
+});
