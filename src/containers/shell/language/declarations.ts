@@ -5,11 +5,16 @@ import { unsupported } from '../process.ts';
 import { keyOf } from './arithmetic.ts';
 import { type Context, restore, type ShellState } from './shell-state.ts';
 import { assign, assignArray, endOf, lookUp, NAME, update } from './variables.ts';
-import { expandFields, expandText, expandValue, type Scope } from './words.ts';
+import { expandElement, expandFields, expandText, expandValue, type Scope } from './words.ts';
 
 export const DECLARATIONS: readonly string[] = ['declare', 'export', 'local', 'readonly'];
 
-type Element = { readonly subscript?: string; readonly value: string };
+type Element = {
+  readonly subscript?: string;
+  readonly value: string;
+  /** The source of an element that is refused in an indexed array. */
+  readonly irregular?: string;
+};
 
 /** An expanded assignment. In a declaration, it may have no value. */
 type Assignment = {
@@ -151,8 +156,13 @@ async function expandElements({ elements }: Bash.ArrayValue, scope: Scope): Prom
   for (const element of elements) {
     if (/^\[.*\]\+=/s.test(element.text)) throw unsupported(element.text);
     if (/^\[.*\]=/s.test(element.text)) {
-      const [subscript, value] = (await expandText(element, scope)).slice(1).split(/\]=(.*)/s);
-      expanded.push({ subscript: subscript!, value: value! });
+      const { text, needsIfs } = await expandElement(element, scope);
+      const [subscript, value] = text.slice(1).split(/\]=(.*)/s);
+      expanded.push({
+        subscript: subscript!,
+        value: value!,
+        ...(needsIfs && { irregular: element.text }),
+      });
     } else for (const value of await expandFields([element], scope)) expanded.push({ value });
     checkSize(0, expanded.length);
   }
@@ -178,6 +188,7 @@ function apply({ name, subscript, appends, value }: Assignment, shell: ShellStat
   for (const element of value) {
     if (subscript !== undefined || (isAssociative && element.subscript === undefined))
       throw unsupported(`${name}=(${element.value})`);
+    if (!isAssociative && element.irregular !== undefined) throw unsupported(element.irregular);
     const key = element.subscript === undefined ? String(next) : validKeyOf(element.subscript);
     items.set(key, element.value);
     next = Number(key) + 1;

@@ -10,14 +10,14 @@ import { DEFAULT_IFS, lookUp } from './variables.ts';
 /**
  * A part of an expanded word. `literal` text may have wildcards, `expanded` text is also split, and `quoted` text is
  * neither. The items of a list such as `$@` have a `break` between them in quotes, and otherwise a `gap`.
- * Where a word is not split, those two stand for their text. `none` is a quoted list without items.
+ * In an assignment, those two stand for their text. `none` is a quoted list without items.
  */
 export type Piece = {
   readonly kind: 'quoted' | 'literal' | 'expanded' | 'break' | 'gap' | 'none';
   readonly text: string;
   /**
    * `list` comes from a list such as `$@`. In quotes, `joined` is all of `$*`, `separator` divides `${*:2}`, and `emptied` is
-   * the empty result of an operator, as in `${NAME##*}`.
+   * what remains when an operator removes a whole value, as in `${NAME##*}`. Bash keeps a mark for it (see case-words.ts).
    */
   readonly role?: 'list' | 'joined' | 'separator' | 'emptied';
 };

@@ -20,7 +20,6 @@ export type Operand = {
   readonly lists: Lists;
 };
 
-const ANY_LIST = /\$\{?!?(?:\w+\[)?[@*]/;
 const PLAIN_LIST = /^"?\$(?:@|\{(?:@|\w+\[@\])\})"?$/;
 
 /** Splits the word of `${NAME:+word}`, which drops the separators at its ends. An unquoted list's fields are split again. */
@@ -135,29 +134,6 @@ export function isIrregularText(operand: Operand, ifs: string): boolean {
   return (
     gaps.some(({ text }) => hasEmpty || text !== ' ') || pieces.some((it) => isDivisible(it, ifs))
   );
-}
-
-/** In `case`, Bash cuts a pattern after a list's first item, and may keep its internal mark for an empty text beside others. */
-export function isIrregularInCase(
-  { word, pieces, lists }: Operand,
-  ifs: string,
-  isPattern: boolean,
-): boolean {
-  const isCut = ({ kind }: Piece): boolean =>
-    kind === 'break' || (kind === 'gap' && lists.has('quoted'));
-  if (isPattern && pieces.some(isCut)) return true;
-  const { parts = [], text } = word;
-  if (parts.length === 1 && (parts[0]!.type === 'DoubleQuoted' || textOf(pieces) === ''))
-    return false;
-  if (pieces.some((it) => it.kind === 'quoted' && it.role !== undefined && it.text === ''))
-    return true;
-  if (
-    parts.some(
-      (it) => it.type === 'ParameterExpansion' && /^[^#%/]*""|"\$\{?(?:\w+\[)?\*/.test(it.text),
-    )
-  )
-    return true;
-  return parts.length > 1 && ANY_LIST.test(text) && (ifs === '' || /\$\{[^}]+[-+/]/.test(text));
 }
 
 /** Returns the parts of a word that may expand a parameter. */

@@ -34,6 +34,7 @@ export type Operands = {
   readonly isInOperand: boolean;
   /** Collects the lists of the word that holds the parameter, where they can change how it is split. */
   readonly lists: Lists | undefined;
+  /** `staysWhole` says that the word is not split even if the parameter is, as in `${NAME:=word}`. */
   expand(word: Bash.Word, isQuoted: boolean, staysWhole?: boolean): Promise<Operand>;
   calculate(word: Bash.Word): Promise<bigint>;
 };
@@ -78,6 +79,7 @@ export async function expandParameter(part: Parameter, operands: Operands): Prom
   if (operation === undefined || (values.length === 0 && !/^[@*]$/.test(target.name)))
     return piecesOf(values);
   if (operation.type === 'Slice') return piecesOf(await slice(entries, target, part, operands));
+  // For an empty value, Bash does not expand the pattern, and the result does not count as `emptied`.
   if (operation.type === 'Remove' && target.list === undefined && values[0] === '')
     return piecesOf([]);
   const modify = await modifierOf(part, operands);
@@ -124,7 +126,7 @@ function isNull(
   if (textOf(joined(values, target, part, operands)) !== '') return false;
   if (target.list === undefined || operands.isQuoted) return true;
   const { context, isAssigned, isInOperand, isSplit } = operands;
-  // The real `sh` may be a shell without that rule.
+  // Dash, which may be the image's `sh`, counts empty items as no text. In Bash, the result varies in an operand and with `IFS`.
   const isUncertain = isAssigned
     ? ifsOf(context) === '' || context.shell.options.has('posix')
     : !isSplit && ifsOf(context) !== DEFAULT_IFS;

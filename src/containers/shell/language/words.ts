@@ -8,14 +8,9 @@ import { checkSize, pace } from '../limits.ts';
 import { unsupported } from '../process.ts';
 import { evaluate } from './arithmetic.ts';
 import { expandBraces } from './braces.ts';
+import { findCaseProblem, markQuotes } from './case-words.ts';
 import { fieldsOf, ifsOf, inQuotes, type Piece, patternOf, split, textOf } from './fields.ts';
-import {
-  exposesSeparator,
-  isIrregularInCase,
-  isIrregularText,
-  type Lists,
-  type Operand,
-} from './operand-lists.ts';
+import { exposesSeparator, isIrregularText, type Lists, type Operand } from './operand-lists.ts';
 import { expandParameter, type Parameter } from './parameters.ts';
 import type { Context } from './shell-state.ts';
 import { lookUp } from './variables.ts';
@@ -33,6 +28,8 @@ export type Scope = Context & {
   /** True for the value of an assignment, and for a here-string. */
   readonly isAssigned?: boolean;
   readonly isInOperand?: boolean;
+  /** True within an operand that is not in quotes, such as a pattern or a replacement. */
+  readonly isInUnquotedOperand?: boolean;
   readonly inCase?: 'subject' | 'pattern';
   /** Collects the lists of an operand, a here-document or a word that is not split. */
   readonly lists?: Lists;
@@ -66,6 +63,22 @@ export async function expandFields(words: readonly Bash.Word[], scope: Scope): P
 /** Returns the text of a word that is not split, such as that of `case`. */
 export async function expandText(word: Word, scope: Scope): Promise<string> {
   return textOf(await expandUnsplit(word, scope));
+}
+
+/**
+ * Returns the text of `[key]=word` in an array. `needsIfs` says that the text is right only for an associative array, because in
+ * an indexed one Bash joins a list with the first character of `IFS`.
+ */
+export async function expandElement(
+  word: Word,
+  scope: Scope,
+): Promise<{ text: string; needsIfs: boolean }> {
+  const pieces = await expandUnsplit(word, scope);
+  const [first] = ifsOf(scope);
+  const needsIfs =
+    first !== undefined &&
+    pieces.some(({ kind, text }) => (kind === 'break' || kind === 'gap') && text !== first);
+  return { text: textOf(pieces), needsIfs };
 }
 
 /** Returns the value of an assignment, in which a tilde may also follow a colon. */
@@ -163,8 +176,13 @@ async function expandUnsplit(word: Word, scope: Scope): Promise<Piece[]> {
   const pieces = await expandPieces(word, { ...scope, lists });
   const operand = { word, pieces, lists };
   if (isIrregularText(operand, ifsOf(scope))) throw unsupported(word.text);
-  if (scope.inCase && isIrregularInCase(operand, ifsOf(scope), scope.inCase === 'pattern'))
-    throw unsupported(word.text);
+  const problem =
+    scope.inCase && findCaseProblem(operand, ifsOf(scope), scope.inCase === 'pattern');
+  if (problem)
+    throw new NeedsDockerError(
+      `it uses \`${word.text.slice(0, 80)}\` in \`case\`, where ${problem}`,
+    );
+  // Bash splits the word between the items of a quoted list, and joins the fields with spaces.
   return pieces.map((it) => (it.kind === 'break' ? { ...it, text: ' ' } : it));
 }
 
@@ -233,13 +251,15 @@ async function expandPart(part: Part, isQuoted: boolean, scope: Scope): Promise<
   if (part.type === 'Literal') return [{ kind: 'quoted', text: part.value }];
   scope.startup?.onStep({ kind: 'syntax', node: part });
   const kind = isQuoted ? 'quoted' : 'expanded';
+  const marked = (pieces: Piece[]): Piece[] =>
+    scope.inCase && !isQuoted ? markQuotes(pieces, scope.isInOperand ?? false) : pieces;
   switch (part.type) {
     case 'SingleQuoted':
     case 'AnsiCQuoted':
-      return [{ kind: 'quoted', text: part.value }];
+      return marked([{ kind: 'quoted', text: part.value }]);
     case 'DoubleQuoted': {
       const pieces = await expandParts(part.parts, true, scope);
-      return inQuotes(pieces, scope.isSplit && !isQuoted ? ifsOf(scope) : '');
+      return marked(inQuotes(pieces, scope.isSplit && !isQuoted ? ifsOf(scope) : ''));
     }
     case 'Glob':
     case 'BraceExpansion':
@@ -312,19 +332,23 @@ function decodedIn({ operation }: Parameter): string {
 
 async function expandOperand(word: Bash.Word, isQuoted: boolean, outer: Scope): Promise<Operand> {
   const lists: Lists = new Set();
-  // A pattern or a replacement is expanded like any other word, also in a here-document.
-  const isInDocument = isQuoted && (outer.isInDocument ?? false);
-  const scope = { ...outer, isInDocument, isInOperand: true, lists };
+  const scope = {
+    ...outer,
+    isInOperand: true,
+    ...(!isQuoted && { isInUnquotedOperand: true }),
+    lists,
+  };
   if (!isQuoted) return { word, lists, pieces: await expandPieces(word, scope) };
-  const parts = partsOf(word).flatMap((it) => requoted(it, isInDocument));
+  const parts = partsOf(word).flatMap((it) => requoted(it, scope.isInDocument ?? false));
   if (extendsName(partsOf(word))) throw unsupported(word.text);
   return { word, lists, pieces: await expandParts(parts, true, scope) };
 }
 
-/** Bash removes the inner quotes of `"${NAME:+"$a"b}"` first, and then reads the variable `ab`. */
+/** Bash removes the inner quotes of `"${NAME:+"$a"b}"` first, and then reads the variable `ab`. So it does for `$a$'b'`. */
 function extendsName(parts: readonly Part[]): boolean {
   const flat = parts
     .flatMap((it): readonly Part[] => (it.type === 'DoubleQuoted' ? it.parts : [it]))
+    .map((it) => (it.type === 'AnsiCQuoted' ? { ...it, text: it.value } : it))
     .filter(({ text }) => text !== '');
   return flat.some(({ type, text }, at) => {
     const next = flat[at + 1]?.text ?? '';
@@ -340,7 +364,8 @@ function expandVariable(part: Parameter, isQuoted: boolean, scope: Scope): Promi
     isDeclaration,
     context: scope,
     isQuoted,
-    isInDocument,
+    // In a here-document's pattern or replacement, Bash joins a list as it does in any other word.
+    isInDocument: isInDocument && !scope.isInUnquotedOperand,
     isSplit,
     isAssigned: scope.isAssigned ?? false,
     isInOperand: scope.isInOperand ?? false,
