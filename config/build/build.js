@@ -24,17 +24,15 @@ const hasOtherCommit = () =>
   process.argv.includes('--exact-commit') && builtCommit() !== findCommit(root);
 const needsBuild = () => !isBuildCurrent() || hasOtherCommit();
 
-if (needsBuild()) {
-  if (existsSync(bundler)) {
-    // Another process may have built while this one waited.
-    await exclusively('build', () => (needsBuild() ? build() : undefined));
-  } else {
-    // An install without development dependencies builds elsewhere, so it must not fail here.
-    console.error('odradek: not built: the build requires the development dependencies');
-  }
-}
+// Another process may have built while this one waited.
+if (needsBuild()) await exclusively(() => (needsBuild() ? build() : undefined));
 
 async function build() {
+  if (!existsSync(bundler)) {
+    // An install without development dependencies builds elsewhere, so it must not fail here.
+    console.error('odradek: not built: the build requires the development dependencies');
+    return;
+  }
   const startedAt = new Date();
   // A file that is saved after the build has read it must get a later time than `startedAt`.
   await sleep(FILE_CLOCK_LAG_MS);

@@ -14,8 +14,7 @@ const lockMs = statSync(join(root, 'package-lock.json')).mtimeMs;
 const needsInstall = () => !existsSync(installedMark) || statSync(installedMark).mtimeMs < lockMs;
 
 // Another process may have installed while this one waited.
-if (needsInstall())
-  await exclusively('installation', () => (needsInstall() ? install() : undefined));
+if (needsInstall()) await exclusively(() => (needsInstall() ? install() : undefined));
 // The quick tests run on the sources and pass `--no-build`.
 if (!process.argv.includes('--no-build')) await import('./build.js');
 

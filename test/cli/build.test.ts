@@ -104,9 +104,9 @@ it.each(['src/saved.ts', 'package-lock.json'])(
 );
 
 describe('several processes in one clone', () => {
-  /** Records a run, and then blocks until the test creates the file `go`. */
+  /** Records a run, and then blocks until the test creates the file `go` or its clone is deleted. */
   const BLOCK = `fs.appendFileSync('runs', 'run ');
-    while (!fs.existsSync('go')) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);`;
+    while (fs.existsSync('runs') && !fs.existsSync('go')) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);`;
   const lockFiles = () => readdirSync(clone).filter((name) => name.startsWith('.lock-'));
 
   function start(args: string[], env = process.env) {
@@ -121,7 +121,7 @@ describe('several processes in one clone', () => {
 
   async function expectOneRun(args: string[], env = process.env) {
     const all = [1, 2, 3, 4].map(() => start(args, env));
-    await expect.poll(() => all.every(({ stderr }) => stderr !== '')).toBe(true);
+    await expect.poll(() => all.every(({ stderr }) => stderr.includes('odradek: '))).toBe(true);
     writeFileSync(join(clone, 'go'), '');
     const statuses = await Promise.all(all.map(({ ended }) => ended));
     expect(readFileSync(join(clone, 'runs'), 'utf8')).toBe('run ');
@@ -136,12 +136,15 @@ describe('several processes in one clone', () => {
     await expectOneRun(['config/build/build.js']);
   });
 
-  it('install once', async () => {
+  it('install once, and the installation can run the build', async () => {
+    removeBuild();
+    installCompiler('');
     const tools = temporaryDirectory();
     writeFileSync(
       join(tools, 'npm'),
       `#!/usr/bin/env node\nconst fs = require('node:fs'); ${BLOCK}
-      fs.mkdirSync('node_modules', { recursive: true }); fs.writeFileSync('node_modules/.package-lock.json', '');`,
+      fs.writeFileSync('node_modules/.package-lock.json', '');
+      require('node:child_process').execFileSync(process.execPath, ['config/build/build.js'], { timeout: 60_000 });`,
       { mode: 0o755 },
     );
     writeFileSync(join(tools, 'npm.cmd'), '@node "%~dp0npm"');
@@ -150,6 +153,7 @@ describe('several processes in one clone', () => {
       ...process.env,
       PATH: `${tools}${delimiter}${process.env['PATH']}`,
     });
+    expect(existsSync(join(clone, 'dist/.built'))).toBe(true);
   });
 
   it('do not wait for a build that was killed', async () => {
@@ -164,12 +168,23 @@ describe('several processes in one clone', () => {
     expect(lockFiles()).toEqual([]);
   });
 
-  it('do not wait for an old lock whose process ID belongs to another program', () => {
+  it('fail on an old lock whose process ID is still in use, and name its file', async () => {
     removeBuild();
-    const lock = join(clone, `.lock-build-${process.pid}`);
-    writeFileSync(lock, '');
-    utimesSync(lock, 0, 0);
-    expect(buildWith('')).toMatch(/^odradek: building/);
+    const name = `.lock-${process.pid}`;
+    writeFileSync(join(clone, name), '');
+    utimesSync(join(clone, name), 0, 0);
+    const started = start(['config/build/build.js']);
+    await expect.poll(() => started.stderr).toMatch(/began over 10 minutes ago; .* delete /);
+    expect(await started.ended).toBe(1);
+    expect(started.stderr).toContain(name);
+    expect(lockFiles()).toEqual([name]);
+  });
+
+  it('find no lock after a build that failed', async () => {
+    removeBuild();
+    installCompiler('');
+    writeFileSync(join(clone, 'config/build/bundle.js'), 'process.exit(3)');
+    expect(await start(['config/build/build.js']).ended).toBe(3);
     expect(lockFiles()).toEqual([]);
   });
 });
