@@ -6,6 +6,7 @@ import { FILES_BYTES_MAX } from '../../image/memory-files.ts';
 import { pace } from '../limits.ts';
 import { inputOf, readFile, reportingErrors, unsupported } from '../process.ts';
 import { evaluate, InvalidExpressionError } from './arithmetic.ts';
+import { markError } from './case-words.ts';
 import { isEndless } from './endless-loops.ts';
 import { Glob } from './glob.ts';
 import { redirect } from './redirects.ts';
@@ -25,7 +26,7 @@ import {
   expandExpression,
   expandFields,
   expandPattern,
-  expandText,
+  expandSubject,
   type Scope,
 } from './words.ts';
 
@@ -284,13 +285,15 @@ async function runIf(node: Bash.If, context: Context): Promise<number> {
 
 async function runCase({ word, items }: Bash.Case, context: Context): Promise<number> {
   const scope = scopeOf(context);
-  const text = await expandText(word, { ...scope, inCase: 'subject' });
+  const subjects = await expandSubject(word, scope);
   for (const { pattern, body, terminator = ';;' } of items) {
     if (terminator !== ';;') throw unsupported(terminator);
     for (const it of pattern) {
       await pace(context.signal);
       const glob = new Glob(await expandPattern(it, { ...scope, inCase: 'pattern' }));
-      if (glob.matches(text)) return run(body, context);
+      const matchCount = subjects.filter((subject) => glob.matches(subject)).length;
+      if (matchCount === subjects.length) return run(body, context);
+      if (matchCount > 0) throw markError(word.text);
     }
   }
   return 0;

@@ -13,7 +13,7 @@ type Element = {
   readonly subscript?: string;
   readonly value: string;
   /** The source of an element that is refused in an indexed array. */
-  readonly irregular?: string;
+  readonly refusedSource?: string;
 };
 
 /** An expanded assignment. In a declaration, it may have no value. */
@@ -156,13 +156,8 @@ async function expandElements({ elements }: Bash.ArrayValue, scope: Scope): Prom
   for (const element of elements) {
     if (/^\[.*\]\+=/s.test(element.text)) throw unsupported(element.text);
     if (/^\[.*\]=/s.test(element.text)) {
-      const { text, needsIfs } = await expandElement(element, scope);
-      const [subscript, value] = text.slice(1).split(/\]=(.*)/s);
-      expanded.push({
-        subscript: subscript!,
-        value: value!,
-        ...(needsIfs && { irregular: element.text }),
-      });
+      const { needsAssociative, ...item } = await expandElement(element, scope);
+      expanded.push({ ...item, ...(needsAssociative && { refusedSource: element.text }) });
     } else for (const value of await expandFields([element], scope)) expanded.push({ value });
     checkSize(0, expanded.length);
   }
@@ -188,7 +183,8 @@ function apply({ name, subscript, appends, value }: Assignment, shell: ShellStat
   for (const element of value) {
     if (subscript !== undefined || (isAssociative && element.subscript === undefined))
       throw unsupported(`${name}=(${element.value})`);
-    if (!isAssociative && element.irregular !== undefined) throw unsupported(element.irregular);
+    if (!isAssociative && element.refusedSource !== undefined)
+      throw unsupported(element.refusedSource);
     const key = element.subscript === undefined ? String(next) : validKeyOf(element.subscript);
     items.set(key, element.value);
     next = Number(key) + 1;

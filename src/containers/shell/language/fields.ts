@@ -17,7 +17,7 @@ export type Piece = {
   readonly text: string;
   /**
    * `list` comes from a list such as `$@`. In quotes, `joined` is all of `$*`, `separator` divides `${*:2}`, and `emptied` is
-   * what remains when an operator removes a whole value, as in `${NAME##*}`. Bash keeps a mark for it (see case-words.ts).
+   * the empty result of an operator such as `${NAME##*}` or `${NAME:=}`. Bash keeps a mark for it (see case-words.ts).
    */
   readonly role?: 'list' | 'joined' | 'separator' | 'emptied';
 };

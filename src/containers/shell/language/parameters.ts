@@ -36,6 +36,8 @@ export type Operands = {
   readonly lists: Lists | undefined;
   /** `staysWhole` says that the word is not split even if the parameter is, as in `${NAME:=word}`. */
   expand(word: Bash.Word, isQuoted: boolean, staysWhole?: boolean): Promise<Operand>;
+  /** Expands a pattern or a replacement. */
+  expandPattern(word: Bash.Word): Promise<Operand>;
   calculate(word: Bash.Word): Promise<bigint>;
 };
 
@@ -221,8 +223,12 @@ async function useOperand(
   if (lists.size > 0) operands.lists?.add('nested').add(isQuoted ? 'quoted' : 'unquoted');
   if (operator.endsWith('=')) {
     if (list !== undefined || !NAME.test(name)) throw unsupported(`\${${name}${operator}}`);
-    assign(operands.context.shell, name, textOf(pieces), key);
-    return [{ kind: operands.isQuoted ? 'quoted' : 'expanded', text: textOf(pieces) }];
+    // Such a list also changes how Bash splits the outer operand or the here-document.
+    if ((operands.isInOperand || operands.isInDocument) && lists.size > 0) throw unsupported(text);
+    const value = textOf(pieces);
+    assign(operands.context.shell, name, value, key);
+    if (!operands.isQuoted) return [{ kind: 'expanded', text: value }];
+    return [{ kind: 'quoted', text: value, ...(value === '' && { role: 'emptied' }) }];
   }
   // An empty list in the word neither removes the field nor keeps it.
   if (operands.isQuoted && textOf(pieces) === '' && pieces.some((it) => it.role === 'list'))
@@ -275,7 +281,7 @@ async function modifierOf(
   operands: Operands,
 ): Promise<(value: string) => string> {
   const expand = async (word: Bash.Word): Promise<Piece[]> => {
-    const operand = await operands.expand(word, false);
+    const operand = await operands.expandPattern(word);
     const isNested = operands.isInOperand || operands.isInDocument;
     if (isIrregularPattern(operand, ifsOf(operands.context), isNested)) throw unsupported(text);
     return operand.pieces;

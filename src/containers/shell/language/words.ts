@@ -8,7 +8,7 @@ import { checkSize, pace } from '../limits.ts';
 import { unsupported } from '../process.ts';
 import { evaluate } from './arithmetic.ts';
 import { expandBraces } from './braces.ts';
-import { findCaseProblem, markQuotes } from './case-words.ts';
+import { checkCaseWord, markQuotes, subjectsOf } from './case-words.ts';
 import { fieldsOf, ifsOf, inQuotes, type Piece, patternOf, split, textOf } from './fields.ts';
 import { exposesSeparator, isIrregularText, type Lists, type Operand } from './operand-lists.ts';
 import { expandParameter, type Parameter } from './parameters.ts';
@@ -30,7 +30,7 @@ export type Scope = Context & {
   readonly isInOperand?: boolean;
   /** True within an operand that is not in quotes, such as a pattern or a replacement. */
   readonly isInUnquotedOperand?: boolean;
-  readonly inCase?: 'subject' | 'pattern';
+  readonly inCase?: 'subject' | 'pattern' | undefined;
   /** Collects the lists of an operand, a here-document or a word that is not split. */
   readonly lists?: Lists;
 };
@@ -60,25 +60,41 @@ export async function expandFields(words: readonly Bash.Word[], scope: Scope): P
   return fields;
 }
 
-/** Returns the text of a word that is not split, such as that of `case`. */
+/** Returns the text of a word that is not split, such as an operand of `[[ … ]]`. */
 export async function expandText(word: Word, scope: Scope): Promise<string> {
   return textOf(await expandUnsplit(word, scope));
 }
 
+/** Returns each text that Bash may match for the subject of `case`. */
+export async function expandSubject(word: Word, scope: Scope): Promise<string[]> {
+  return subjectsOf(await expandUnsplit(word, { ...scope, inCase: 'subject' }));
+}
+
 /**
- * Returns the text of `[key]=word` in an array. `needsIfs` says that the text is right only for an associative array, because in
- * an indexed one Bash joins a list with the first character of `IFS`.
+ * Expands `[key]=word` in an array. In an indexed array, Bash would also expand braces and tildes, and join a list with the first
+ * character of `IFS`. `needsAssociative` says that one of these applies.
  */
 export async function expandElement(
-  word: Word,
+  word: Bash.Word,
   scope: Scope,
-): Promise<{ text: string; needsIfs: boolean }> {
+): Promise<{ subscript: string; value: string; needsAssociative: boolean }> {
   const pieces = await expandUnsplit(word, scope);
+  // Only the script's own, unquoted characters are syntax.
+  const syntax = pieces
+    .map(({ kind, text }) => (kind === 'literal' ? text : '_'.repeat(text.length)))
+    .join('');
+  const end = syntax.indexOf(']=');
+  if (end < 0) throw unsupported(word.text);
   const [first] = ifsOf(scope);
-  const needsIfs =
+  const joinsByIfs =
     first !== undefined &&
     pieces.some(({ kind, text }) => (kind === 'break' || kind === 'gap') && text !== first);
-  return { text: textOf(pieces), needsIfs };
+  const text = textOf(pieces);
+  return {
+    subscript: text.slice(1, end),
+    value: text.slice(end + 2),
+    needsAssociative: joinsByIfs || /(?:\]=|:)~/.test(syntax) || expandBraces(word) !== null,
+  };
 }
 
 /** Returns the value of an assignment, in which a tilde may also follow a colon. */
@@ -176,12 +192,7 @@ async function expandUnsplit(word: Word, scope: Scope): Promise<Piece[]> {
   const pieces = await expandPieces(word, { ...scope, lists });
   const operand = { word, pieces, lists };
   if (isIrregularText(operand, ifsOf(scope))) throw unsupported(word.text);
-  const problem =
-    scope.inCase && findCaseProblem(operand, ifsOf(scope), scope.inCase === 'pattern');
-  if (problem)
-    throw new NeedsDockerError(
-      `it uses \`${word.text.slice(0, 80)}\` in \`case\`, where ${problem}`,
-    );
+  if (scope.inCase) checkCaseWord(operand, ifsOf(scope), scope.inCase === 'pattern');
   // Bash splits the word between the items of a quoted list, and joins the fields with spaces.
   return pieces.map((it) => (it.kind === 'break' ? { ...it, text: ' ' } : it));
 }
@@ -338,17 +349,21 @@ async function expandOperand(word: Bash.Word, isQuoted: boolean, outer: Scope): 
     ...(!isQuoted && { isInUnquotedOperand: true }),
     lists,
   };
+  const { isInDocument = false } = scope;
+  // Quotes around an outer parameter make Bash decode `$'…'` early in a nested operand too.
+  const isDecodedEarly = outer.isInOperand && /\$\w+\$'/.test(word.text);
+  if ((isQuoted || isDecodedEarly) && extendsName(partsOf(word), isInDocument))
+    throw unsupported(word.text);
   if (!isQuoted) return { word, lists, pieces: await expandPieces(word, scope) };
-  const parts = partsOf(word).flatMap((it) => requoted(it, scope.isInDocument ?? false));
-  if (extendsName(partsOf(word))) throw unsupported(word.text);
+  const parts = partsOf(word).flatMap((it) => requoted(it, isInDocument));
   return { word, lists, pieces: await expandParts(parts, true, scope) };
 }
 
-/** Bash removes the inner quotes of `"${NAME:+"$a"b}"` first, and then reads the variable `ab`. So it does for `$a$'b'`. */
-function extendsName(parts: readonly Part[]): boolean {
+/** Bash first removes the inner quotes of `"${NAME:+"$a"b}"` or decodes `$'b'`, and then reads the variable `ab`. */
+function extendsName(parts: readonly Part[], isInDocument: boolean): boolean {
   const flat = parts
     .flatMap((it): readonly Part[] => (it.type === 'DoubleQuoted' ? it.parts : [it]))
-    .map((it) => (it.type === 'AnsiCQuoted' ? { ...it, text: it.value } : it))
+    .map((it) => (it.type === 'AnsiCQuoted' && !isInDocument ? { ...it, text: it.value } : it))
     .filter(({ text }) => text !== '');
   return flat.some(({ type, text }, at) => {
     const next = flat[at + 1]?.text ?? '';
@@ -372,6 +387,8 @@ function expandVariable(part: Parameter, isQuoted: boolean, scope: Scope): Promi
     lists: scope.lists,
     expand: (word, isInQuotes, staysWhole) =>
       expandOperand(word, isInQuotes, staysWhole ? { ...scope, isSplit: false } : scope),
+    // The marks of a pattern or a replacement do not reach `case`.
+    expandPattern: (word) => expandOperand(word, false, { ...scope, inCase: undefined }),
     calculate: (word) => expandArithmetic(word.text, scope),
   });
 }
