@@ -35,6 +35,8 @@ type Result = {
   spendsBudget?: boolean;
   durationMs?: number;
   risk?: string;
+  /** The findings of the audit that `--accept` names. */
+  accepted?: object[];
   unknownFates?: string[];
   /** Fields of every fault, or a function that returns those of each stream. */
   fault?: object;
@@ -84,6 +86,7 @@ async function judge(script: Script, options: Result & Record<string, unknown> =
       spendsBudget,
       durationMs = 1,
       risk,
+      accepted = [],
       unknownFates = [],
       fault,
       streamCount,
@@ -95,7 +98,7 @@ async function judge(script: Script, options: Result & Record<string, unknown> =
     const risks = risk
       ? [{ kind: risk, severity: 'risk', sentence: 'seen', group: 'billing' }]
       : [];
-    const audit = { ...EMPTY_AUDIT, risks, gaps: [] };
+    const audit = { ...EMPTY_AUDIT, risks, accepted, gaps: [] };
     return {
       faults,
       audit,
@@ -137,6 +140,15 @@ async function judge(script: Script, options: Result & Record<string, unknown> =
   );
   return { status, text: lines.join('\n'), plans };
 }
+
+const missesSkipped =
+  (topic: string): Script =>
+  (it) =>
+    isVisit(it) && {
+      fails: true,
+      readers: [{ ...BILLING, isCaughtUp: false }],
+      accepted: [{ kind: 'offsetReset', severity: 'loss', topic, group: 'billing' }],
+    };
 
 const isRepeat = ({ kind, form }: ChaosPlan): boolean =>
   kind === 'redeliver' && !form?.keepsCommits;
@@ -269,6 +281,8 @@ it.each<[string, Script, Record<string, unknown>, number, string]>([
   ['a handler that a failed commit stops', (it) => it.kind === 'redeliver' && it.form?.timing !== 'retry' && { ...fails, fault: { mayHaveStopped: true } }, {}, 0, 'covered 11 of 11'],
   ['a result that a second member loses', (it) => isVisit(it) && fails, {}, 1, 'RISK resultMissing'],
   ['a test that ends before its commit', (it) => isVisit(it) && { ...fails, readers: [{ ...BILLING, isCaughtUp: false }] }, {}, 0, 'covered 10 of 11'],
+  ['that test, which misses an accepted loss', missesSkipped('orders'), {}, 0, 'the finding is accepted'],
+  ['that test, with an accepted loss in another topic', missesSkipped('metrics'), {}, 0, 'covered 10 of 11'],
   ['a test that bears no delay', (it) => it.kind === 'secondMember' && fails, {}, 0, 'covered 10 of 11'],
   ['a test that bears a short delay', (it) => it.kind === 'secondMember' && it.form?.timing !== 'immediate' && fails, {}, 0, 'covered 11 of 11'],
   ['a finding in an impatient test', (it) => it.kind === 'secondMember' && { ...fails, risk: 'commitNotOwned' }, {}, 1, 'RISK commitNotOwned'],
@@ -336,6 +350,8 @@ it.each<[string, Script, Record<string, unknown>, number, string]>([
   ['a relay that does not repeat a write', losesRows(), RELAY, 0, 'QUESTION writeNotRetried'],
   ['that relay, with --fail-on risk', losesRows(), { ...RELAY, failOn: ['risk'] }, 0, 'QUESTION writeNotRetried'],
   ['that relay, with its own option', losesRows(), { ...RELAY, failOn: ['writeNotRetried'] }, 1, 'RISK writeNotRetried'],
+  ['that relay, with the question accepted', losesRows(), { ...RELAY, accept: ['writeNotRetried'] }, 0, 'the finding is accepted\n'],
+  ['that relay, whose accepted points count as covered', losesRows(), { ...RELAY, accept: ['writeNotRetried'] }, 0, 'covered 4 of 4 points'],
   ['a relay that repeats the write', losesRows({ fault: { isSource: true, isResent: true } }), RELAY, 0, '4 of 4 points'],
   ['a test that fails at once when its input is refused', losesRows(fails), FED, 0, 'the command failed at once'],
   ['a test that waits for a refused record', losesRows(WAITS), FED, 0, 'QUESTION writeNotRetried'],
@@ -531,4 +547,10 @@ it('covers no point whose failed run the budget has left unexplained', async () 
   );
   expect(text).toContain('covered 1 of 16 points');
   expect(text).toMatch(/incomplete: .* the command failed in a run with several points/);
+});
+
+it('does not call a point incomplete that has failed the check', async () => {
+  const { text } = await judge(losesRows(), { ...RELAY, failOn: ['writeNotRetried'] });
+  expect(text).toContain('FAILED');
+  expect(text).not.toContain('incomplete:');
 });

@@ -59,7 +59,10 @@ export function publishCheck(
   const gaps = (ofScene: (scene: Scene) => string[]): string[] => [
     ...found.gaps,
     ...new Set(baseline.scenes.flatMap(ofScene)),
-    ...pointGaps(points, isComplete ? check.budgetMs : null),
+    ...pointGaps(
+      points.filter((_, at) => results[at]!.outcome !== 'failed'),
+      isComplete ? check.budgetMs : null,
+    ),
   ];
   const runs = trials.map(({ inject, exitStatus, durationMs, faults }) => ({
     inject,

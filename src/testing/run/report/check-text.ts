@@ -129,10 +129,15 @@ function progressText(progress: Progress, pointCount: number, doubt?: Doubt | nu
     case 'missed':
       return progress.miss.text;
     default: {
-      const { missedCount } = progress;
+      const { missedCount, accepted } = progress;
       const result = doubt ? doubtText(doubt) : 'passed';
-      if (missedCount === 0) return result;
-      return `${pointCount - missedCount} ${doubt ? 'with ' : ''}${result}, ${missedCount} not covered`;
+      const restCount = pointCount - missedCount - accepted.length;
+      if (restCount === pointCount) return result;
+      return [
+        ...(restCount > 0 ? [`${restCount} ${doubt ? 'with ' : ''}${result}`] : []),
+        ...(accepted.length > 0 ? [`${accepted.length} accepted`] : []),
+        ...(missedCount > 0 ? [`${missedCount} not covered`] : []),
+      ].join(', ');
     }
   }
 }

@@ -10,7 +10,7 @@ import type { Point } from '../../verdict/search/points.ts';
 /** What one attempt has brought. */
 export type Progress =
   | { readonly type: 'failed' | 'accepted' | 'split' }
-  | { readonly type: 'covered'; readonly missedCount: number }
+  | { readonly type: 'covered'; readonly missedCount: number; readonly accepted: readonly Point[] }
   | { readonly type: 'missed'; readonly miss: Miss };
 
 export type SettledAttempt = Attempt & { readonly trial: Trial; readonly progress: Progress };
@@ -44,9 +44,15 @@ export function pointResults(
     const result = (outcome: PointResult['outcome']): PointResult => ({ ...state, outcome, doubt });
     if (blamed.includes(point)) return result('failed');
     if (!isCovered) return result(miss === null && !isSuspect ? 'untried' : 'notCovered');
-    if (own.some(({ progress }) => progress.type === 'accepted')) return result('accepted');
+    if (own.some(({ progress }) => isAcceptedAt(point, progress))) return result('accepted');
     return result(doubt === null ? 'passed' : 'doubtful');
   });
+}
+
+function isAcceptedAt(point: Point, progress: Progress): boolean {
+  return progress.type === 'covered'
+    ? progress.accepted.includes(point)
+    : progress.type === 'accepted';
 }
 
 /** Returns whether a run was split, and a later run of some of its points has failed too. The other points are then cleared. */

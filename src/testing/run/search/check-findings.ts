@@ -4,8 +4,10 @@ import { isAccepted } from '../../verdict/findings/acceptance.ts';
 import type { AuditFinding } from '../../verdict/findings/report-types.ts';
 import { surveyFinding } from '../../verdict/judge/survey.ts';
 import { judge, type Verdict } from '../../verdict/judge/table.ts';
-import type { Trial } from '../../verdict/judge/trial.ts';
+import { faultAt, type Trial } from '../../verdict/judge/trial.ts';
+import { topicOf } from '../../verdict/model/traffic.ts';
 import { repeatedOutputs } from '../../verdict/rules/comparison-rules.ts';
+import type { Point } from '../../verdict/search/points.ts';
 import { DistinctFindings } from '../report/distinct-findings.ts';
 import { isFailing } from '../report/verdict.ts';
 import type { AuditSettings } from '../run-settings.ts';
@@ -37,6 +39,16 @@ export class CheckFindings {
   /** Adds a finding that rests on the command's result, and whose verdict the search has decided. */
   addFailure(trial: Trial, finding: AuditFinding, verdict: Verdict): void {
     this.add(trial, [finding], () => verdict);
+  }
+
+  /** Returns whether the fault at a point has caused a finding in its topic that only `--accept` keeps from failing the job. */
+  excuses(point: Point, trial: Trial): boolean {
+    const fault = faultAt(point, trial);
+    if (fault === undefined || fault.isIncomplete) return false;
+    const topic = topicOf(point.streams[point.index]!);
+    return trial.audit.accepted.some(
+      (it) => it.topic === topic && judge(surveyFinding(this.runs, trial, it)).verdict === 'fail',
+    );
   }
 
   private add(

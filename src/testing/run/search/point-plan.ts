@@ -7,6 +7,7 @@ import { nowMs } from '../../../platform/real-time.ts';
 import type { ChaosKind } from '../../verdict/faults/chaos-kinds.ts';
 import { type Fault, kindOf } from '../../verdict/faults/fault.ts';
 import type { ChaosFault } from '../../verdict/faults/fault-text.ts';
+import { isAccepted } from '../../verdict/findings/acceptance.ts';
 import {
   findCopiedOutputs,
   findReachedObserver,
@@ -20,7 +21,7 @@ import {
   surveyPointFailure,
   surveyRun,
 } from '../../verdict/judge/survey.ts';
-import { judge, type Row } from '../../verdict/judge/table.ts';
+import { judge, type Row, type Verdict } from '../../verdict/judge/table.ts';
 import { faultAt, hasArrived, hasCommandFailed, type Trial } from '../../verdict/judge/trial.ts';
 import { Baseline } from '../../verdict/model/baseline.ts';
 import { mayMistakeInput, withoutFalseInputs } from '../../verdict/model/roles.ts';
@@ -180,20 +181,14 @@ class PointPlan implements Plan<PointStep> {
       points.map((it) => [it, judge(surveyPoint(this.runs, it, form, trial, isRed))]),
     );
     const misses: Miss[] = [];
+    const accepted: Point[] = [];
     for (const [point, { verdict, reason }] of rows) {
-      if (verdict === 'pass') this.queue.cover(point);
+      const isAnswered = reason === 'question' && this.ask(point, trial, verdict);
+      if (isAnswered) accepted.push(point);
+      if (verdict === 'pass' || isAnswered) this.queue.cover(point);
       else {
         misses.push(missOf(reason, trial));
         this.queue.miss(point, misses.at(-1)!);
-      }
-      if (reason === 'question') {
-        const scene = this.runs.baseline.scenes[point.broker]!;
-        const question = abandonedWriteFinding(
-          scene,
-          scene.writers[point.index]!,
-          endingText(trial),
-        );
-        this.findings.addFailure(trial, question, verdict);
       }
     }
     this.continueWith(attempt, trial, (point, { reach }) => {
@@ -203,7 +198,16 @@ class PointPlan implements Plan<PointStep> {
     });
     if (!hasCommandFailed(trial)) this.queue.acquit(attempt);
     if (misses.length === points.length) return { type: 'missed', miss: misses[0]! };
-    return { type: 'covered', missedCount: misses.length };
+    if (accepted.length === points.length) return { type: 'accepted' };
+    return { type: 'covered', missedCount: misses.length, accepted };
+  }
+
+  /** Asks whether the application has handled a write that it did not repeat. Returns whether `--accept` answers that. */
+  private ask({ broker, index }: Point, trial: Trial, verdict: Verdict): boolean {
+    const scene = this.runs.baseline.scenes[broker]!;
+    const question = abandonedWriteFinding(scene, scene.writers[index]!, endingText(trial));
+    this.findings.addFailure(trial, question, verdict);
+    return isAccepted(question, this.settings.audit.accept);
   }
 
   /** Narrows a failed run to one point, and then finds out who is to blame. */
@@ -233,7 +237,7 @@ class PointPlan implements Plan<PointStep> {
         verdict,
       );
     }
-    if (verdict === 'fail') {
+    if (verdict === 'fail' || this.findings.excuses(points[0]!, trial)) {
       queue.cover(points[0]!);
       queue.finish(points);
       return { type: 'accepted' };

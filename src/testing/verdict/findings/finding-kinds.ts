@@ -87,7 +87,7 @@ const KINDS: { readonly [kind in AuditKind]: Kind } = {
   commitAhead: {
     severity: 'risk',
     sentence: ({ client, group, place, offsets, detail }) =>
-      `${client} in group ${group} committed past ${offsets} of ${place}, which it had not received: ${detail}`,
+      `${client} in group ${group} committed past ${offsets} of ${place}, which it had not yet received: ${detail}`,
   },
   commitBehind: {
     severity: 'risk',
