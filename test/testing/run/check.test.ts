@@ -141,14 +141,13 @@ async function judge(script: Script, options: Result & Record<string, unknown> =
   return { status, text: lines.join('\n'), plans };
 }
 
+const RESET = { kind: 'offsetReset', topic: 'orders', group: 'billing', clientId: 'shop' };
+const LEAVES = { fails: true, readers: [{ ...BILLING, isCaughtUp: false }] };
 const missesSkipped =
-  (topic: string): Script =>
+  (finding: object = {}): Script =>
   (it) =>
-    isVisit(it) && {
-      fails: true,
-      readers: [{ ...BILLING, isCaughtUp: false }],
-      accepted: [{ kind: 'offsetReset', severity: 'loss', topic, group: 'billing' }],
-    };
+    isVisit(it) && { ...LEAVES, accepted: [{ ...RESET, ...finding }] };
+const IGNORED = { ...RESET, kind: 'sendErrorIgnored', topic: 'bills' };
 
 const isRepeat = ({ kind, form }: ChaosPlan): boolean =>
   kind === 'redeliver' && !form?.keepsCommits;
@@ -281,8 +280,13 @@ it.each<[string, Script, Record<string, unknown>, number, string]>([
   ['a handler that a failed commit stops', (it) => it.kind === 'redeliver' && it.form?.timing !== 'retry' && { ...fails, fault: { mayHaveStopped: true } }, {}, 0, 'covered 11 of 11'],
   ['a result that a second member loses', (it) => isVisit(it) && fails, {}, 1, 'RISK resultMissing'],
   ['a test that ends before its commit', (it) => isVisit(it) && { ...fails, readers: [{ ...BILLING, isCaughtUp: false }] }, {}, 0, 'covered 10 of 11'],
-  ['that test, which misses an accepted loss', missesSkipped('orders'), {}, 0, 'the finding is accepted'],
-  ['that test, with an accepted loss in another topic', missesSkipped('metrics'), {}, 0, 'covered 10 of 11'],
+  ['that test, which misses an accepted loss', missesSkipped(), {}, 0, 'the finding is accepted'],
+  ['that test, with an accepted loss in another topic', missesSkipped({ topic: 'metrics' }), {}, 0, 'covered 10 of 11'],
+  ['that test, with an accepted loss in another group', missesSkipped({ group: 'metrics' }), {}, 0, 'covered 10 of 11'],
+  ['that test, with an accepted loss that needs no fault', missesSkipped(), { accepted: [RESET] }, 0, 'covered 10 of 11'],
+  ['an accepted loss in a test that bears no delay', (it) => it.kind === 'secondMember' && { ...fails, accepted: [RESET] }, {}, 0, 'covered 10 of 11'],
+  ['a bug in the form after an accepted loss', (it) => it.form?.timing === 'immediate' ? isVisit(it) && fails : missesSkipped()(it), {}, 1, 'RISK resultMissing'],
+  ['a test that misses an accepted write', (it) => it.kind === 'failWrite' && { ...fails, fault: { clientId: 'shop', reader: undefined }, accepted: [IGNORED] }, {}, 0, 'to bills: the finding is accepted'],
   ['a test that bears no delay', (it) => it.kind === 'secondMember' && fails, {}, 0, 'covered 10 of 11'],
   ['a test that bears a short delay', (it) => it.kind === 'secondMember' && it.form?.timing !== 'immediate' && fails, {}, 0, 'covered 11 of 11'],
   ['a finding in an impatient test', (it) => it.kind === 'secondMember' && { ...fails, risk: 'commitNotOwned' }, {}, 1, 'RISK commitNotOwned'],

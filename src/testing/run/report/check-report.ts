@@ -60,7 +60,9 @@ export function publishCheck(
     ...found.gaps,
     ...new Set(baseline.scenes.flatMap(ofScene)),
     ...pointGaps(
-      points.filter((_, at) => results[at]!.outcome !== 'failed'),
+      points.filter(
+        (_, at) => results[at]!.outcome !== 'failed' || results[at]!.miss?.reason !== 'question',
+      ),
       isComplete ? check.budgetMs : null,
     ),
   ];

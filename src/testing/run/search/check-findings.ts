@@ -41,13 +41,27 @@ export class CheckFindings {
     this.add(trial, [finding], () => verdict);
   }
 
-  /** Returns whether the fault at a point has caused a finding in its topic that only `--accept` keeps from failing the job. */
-  excuses(point: Point, trial: Trial): boolean {
+  /**
+   * Returns whether a run has a finding that only `--accept` keeps from failing the job, and that the fault at `point` explains:
+   * the finding concerns the consumer or producer that the fault has hit, and the run without faults does not have it.
+   */
+  hasAcceptedAt(point: Point, trial: Trial): boolean {
     const fault = faultAt(point, trial);
     if (fault === undefined || fault.isIncomplete) return false;
-    const topic = topicOf(point.streams[point.index]!);
+    const isHit = ({ topic, group, clientId }: AuditFinding): boolean =>
+      topic === topicOf(point.streams[point.index]!) &&
+      (fault.reader === undefined
+        ? fault.clientId === clientId
+        : fault.reader === `${topic} ${group}`);
+    const needsNoFault = ({ kind, topic, clientId }: AuditFinding): boolean =>
+      this.runs.trials[0]!.audit.accepted.some(
+        (it) => it.kind === kind && it.topic === topic && it.clientId === clientId,
+      );
     return trial.audit.accepted.some(
-      (it) => it.topic === topic && judge(surveyFinding(this.runs, trial, it)).verdict === 'fail',
+      (it) =>
+        isHit(it) &&
+        !needsNoFault(it) &&
+        judge(surveyFinding(this.runs, trial, it)).verdict === 'fail',
     );
   }
 

@@ -184,7 +184,9 @@ class PointPlan implements Plan<PointStep> {
     const accepted: Point[] = [];
     for (const [point, { verdict, reason }] of rows) {
       const isAnswered = reason === 'question' && this.ask(point, trial, verdict);
-      if (isAnswered) accepted.push(point);
+      const isExcused =
+        verdict === 'pass' && hasCommandFailed(trial) && this.findings.hasAcceptedAt(point, trial);
+      if (isAnswered || isExcused) accepted.push(point);
       if (verdict === 'pass' || isAnswered) this.queue.cover(point);
       else {
         misses.push(missOf(reason, trial));
@@ -237,7 +239,13 @@ class PointPlan implements Plan<PointStep> {
         verdict,
       );
     }
-    if (verdict === 'fail' || this.findings.excuses(points[0]!, trial)) {
+    // An accepted finding explains the records that the tests have missed. Another form of the fault may still find a bug.
+    if (reason === 'uncommitted' && this.findings.hasAcceptedAt(points[0]!, trial)) {
+      queue.cover(points[0]!);
+      this.continueWith(attempt, trial, () => true);
+      return { type: 'accepted' };
+    }
+    if (verdict === 'fail') {
       queue.cover(points[0]!);
       queue.finish(points);
       return { type: 'accepted' };
