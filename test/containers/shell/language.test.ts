@@ -191,6 +191,10 @@ it.each([
   ['set -- a; cat <<E\n${w:=$@}\nE', '`${w:=$@}`'],
   ['v=q; echo "${v/q/${u:-$v$\'x\'}}"', "`$v$'x'`"],
   ['v=q; y=$\'a\\nb\'; case ${v/q/"$@"$y} in *) ;; esac', '`${v/q/'],
+  [
+    'set -- "" "" "" "" "" "" ""; case " $@ " in *) ;; esac',
+    'more than 6 texts in quotes are empty',
+  ],
   ['l=([0]=~/y)', '`[0]=~/y`'],
   ['l=([0]={a,b})', '`[0]={a,b}`'],
   ['IFS=,; set -- a b; l=([0]="$@")', '`[0]="$@"`'],

@@ -34,7 +34,10 @@ export function checkCaseWord(
     throw refusal(word.text, 'Bash uses only the first item of the list');
   if (ifs === '' && (word.parts?.length ?? 0) > 1 && LIST.test(word.text))
     throw refusal(word.text, 'an empty `IFS` may change how Bash matches the list');
-  if (countMarks(pieces) > (isPattern ? 0 : MARKS_MAX)) throw markError(word.text);
+  const markCount = countMarks(pieces);
+  if (isPattern && markCount > 0) throw markError(word.text);
+  if (markCount > MARKS_MAX)
+    throw refusal(word.text, `more than ${MARKS_MAX} texts in quotes are empty`);
 }
 
 /** Returns each text that Bash may match for a subject: with and without each of its marks. */
@@ -43,11 +46,14 @@ export function subjectsOf(pieces: readonly Piece[]): string[] {
   const count = countMarks(pieces);
   if (count === 0) return [text];
   checkSize(text.length * 2 ** count);
-  return pieces.reduce(
-    (texts, piece) =>
-      texts.flatMap((it) => (isMark(piece) ? [it, it + MARK_CHARACTER] : [it + piece.text])),
-    [''],
-  );
+  const between = [''];
+  for (const piece of pieces) between.push(isMark(piece) ? '' : between.pop() + piece.text);
+  return between
+    .slice(1)
+    .reduce(
+      (texts, next) => texts.flatMap((it) => [it + next, it + MARK_CHARACTER + next]),
+      between.slice(0, 1),
+    );
 }
 
 export function markError(source: string): NeedsDockerError {

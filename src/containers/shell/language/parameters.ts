@@ -37,7 +37,7 @@ export type Operands = {
   /** `staysWhole` says that the word is not split even if the parameter is, as in `${NAME:=word}`. */
   expand(word: Bash.Word, isQuoted: boolean, staysWhole?: boolean): Promise<Operand>;
   /** Expands a pattern or a replacement. */
-  expandPattern(word: Bash.Word): Promise<Operand>;
+  expandModifier(word: Bash.Word): Promise<Operand>;
   calculate(word: Bash.Word): Promise<bigint>;
 };
 
@@ -281,7 +281,7 @@ async function modifierOf(
   operands: Operands,
 ): Promise<(value: string) => string> {
   const expand = async (word: Bash.Word): Promise<Piece[]> => {
-    const operand = await operands.expandPattern(word);
+    const operand = await operands.expandModifier(word);
     const isNested = operands.isInOperand || operands.isInDocument;
     if (isIrregularPattern(operand, ifsOf(operands.context), isNested)) throw unsupported(text);
     return operand.pieces;

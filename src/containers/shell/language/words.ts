@@ -388,7 +388,7 @@ function expandVariable(part: Parameter, isQuoted: boolean, scope: Scope): Promi
     expand: (word, isInQuotes, staysWhole) =>
       expandOperand(word, isInQuotes, staysWhole ? { ...scope, isSplit: false } : scope),
     // The marks of a pattern or a replacement do not reach `case`.
-    expandPattern: (word) => expandOperand(word, false, { ...scope, inCase: undefined }),
+    expandModifier: (word) => expandOperand(word, false, { ...scope, inCase: undefined }),
     calculate: (word) => expandArithmetic(word.text, scope),
   });
 }
