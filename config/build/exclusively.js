@@ -2,7 +2,7 @@
 // worker builds an outdated program. The broker's own lock is TypeScript, which cannot load before the installation.
 //
 // A lock lasts as long as the process whose ID it has. So it does not cover the child of a process that was killed alone, nor a
-// clone that a container shares with its host.
+// clone that a container shares with its host. A plain `npm ci` takes the lock only for its build.
 import { existsSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -156,6 +156,18 @@ describe('several processes in one clone', () => {
     expect(existsSync(join(clone, 'dist/.built'))).toBe(true);
   });
 
+  it('do not install during a build', async () => {
+    removeBuild();
+    installCompiler(BLOCK);
+    writeFileSync(join(clone, 'package-lock.json'), '');
+    start(['config/build/build.js']);
+    await expect.poll(() => existsSync(join(clone, 'runs'))).toBe(true);
+    // Without a PATH, an installation that does begin finds no npm.
+    const setUp = start(['config/build/set-up.js'], { ...process.env, PATH: '' });
+    await expect.poll(() => setUp.stderr).toContain('odradek: ');
+    expect(setUp.stderr).toContain('waiting for another');
+  });
+
   it('do not wait for a build that was killed', async () => {
     removeBuild();
     installCompiler(BLOCK);
