@@ -130,7 +130,10 @@ export function addProduce(program: Command): void {
 
 export function addConsume(program: Command): void {
   clientCommand(program, 'consume <topic...>', 'Consume records from topics and print them.')
-    .option('--from-beginning', 'start at the earliest offset, which is the default with --exit')
+    .option(
+      '--from-beginning',
+      'start at the earliest offset, as --exit does by default without --share',
+    )
     .option(
       '-o, --offset <offset>',
       'start at beginning, end, an offset, or -N for the last N records',
