@@ -555,6 +555,6 @@ it('covers no point whose failed run the budget has left unexplained', async () 
 
 it('does not call a point incomplete that has failed the check', async () => {
   const { text } = await judge(losesRows(), { ...RELAY, failOn: ['writeNotRetried'] });
-  expect(text).toContain('FAILED');
+  expect(text).toContain('FAILED for at-least-once delivery: covered 4 of 4 points');
   expect(text).not.toContain('incomplete:');
 });

@@ -59,12 +59,7 @@ export function publishCheck(
   const gaps = (ofScene: (scene: Scene) => string[]): string[] => [
     ...found.gaps,
     ...new Set(baseline.scenes.flatMap(ofScene)),
-    ...pointGaps(
-      points.filter(
-        (_, at) => results[at]!.outcome !== 'failed' || results[at]!.miss?.reason !== 'question',
-      ),
-      isComplete ? check.budgetMs : null,
-    ),
+    ...pointGaps(points, isComplete ? check.budgetMs : null),
   ];
   const runs = trials.map(({ inject, exitStatus, durationMs, faults }) => ({
     inject,

@@ -37,6 +37,7 @@ import { publishCheck } from '../report/check-report.ts';
 import { endingText, failureDetail, missOf, progressLine } from '../report/check-text.ts';
 import { type Progress, pointResults, type SettledAttempt } from '../report/point-results.ts';
 import { beginReport } from '../report/publish.ts';
+import { isFailing } from '../report/verdict.ts';
 import type { CampaignSettings, CheckSettings } from '../run-settings.ts';
 import { CheckFindings } from './check-findings.ts';
 import { dependsOnBatches, explainFailure, runControls, toleratesCopies } from './controls.ts';
@@ -204,12 +205,13 @@ class PointPlan implements Plan<PointStep> {
     return { type: 'covered', missedCount: misses.length, accepted };
   }
 
-  /** Asks whether the application has handled a write that it did not repeat. Returns whether `--accept` answers that. */
+  /** Asks whether the application has handled a write that it did not repeat. Returns whether an option answers that. */
   private ask({ broker, index }: Point, trial: Trial, verdict: Verdict): boolean {
     const scene = this.runs.baseline.scenes[broker]!;
     const question = abandonedWriteFinding(scene, scene.writers[index]!, endingText(trial));
     this.findings.addFailure(trial, question, verdict);
-    return isAccepted(question, this.settings.audit.accept);
+    const { accept, failOn } = this.settings.audit;
+    return isAccepted(question, accept) || isFailing(question, failOn);
   }
 
   /** Narrows a failed run to one point, and then finds out who is to blame. */
