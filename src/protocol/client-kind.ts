@@ -1,5 +1,7 @@
 /** The client ids of Odradek's own clients, and the one place that tells from a client id who has sent a request. */
 import { DIAGNOSTICS_CLIENT_ID } from './describe-diagnostics.ts';
+import type { ApiVersionsRequest } from './generated/api-versions.ts';
+import { isOwnSoftware } from './node-software.ts';
 
 /** The client id of Odradek's commands. */
 export const COMMAND_CLIENT_ID = 'odradek-cli';
@@ -58,6 +60,21 @@ export function clientKindOf(clientId: string | null): ClientKind {
   return WORKER_ID.test(clientId) ? 'serviceUnderChaos' : 'application';
 }
 
+type Software = Pick<ApiVersionsRequest, 'clientSoftwareName'>;
+
+/**
+ * Returns the client id of a request from Odradek's own software, and otherwise null, which counts as an application. An
+ * application may choose any client id, so the id alone must not exempt it from a test's faults or from the audit.
+ */
+export function ownClientIdOf(
+  { clientId, requester }: { readonly clientId: string | null; readonly requester: Software },
+  request: object,
+): string | null {
+  // A connection has no software name until the broker has handled its ApiVersions request.
+  const software = 'clientSoftwareName' in request ? (request as Software) : requester;
+  return isOwnSoftware(software) ? clientId : null;
+}
+
 /** Returns whether the request log lists a client's requests, and the audit checks them. */
 export function isClientRequest(clientId: string | null): boolean {
   const kind = clientKindOf(clientId);
@@ -70,7 +87,7 @@ export function isBookkeeping(clientId: string | null): boolean {
   return kind === 'service' || kind === 'serviceUnderChaos';
 }
 
-/** Returns whether chaos follows the sender of a request. */
+/** Returns whether chaos follows the sender of a request. Only the client id decides, because saved seeds depend on that. */
 export function isApplication({ clientId }: { readonly clientId: string | null }): boolean {
   const kind = clientKindOf(clientId);
   return kind === 'application' || kind === 'command' || kind === 'serviceUnderChaos';

@@ -107,6 +107,13 @@ describe('/testing/faults', () => {
     expect(late.body.error).toContain('clients have sent 1 Produce');
   });
 
+  it('names the clients that the fault has spared when a wait times out', async () => {
+    const { id } = (await ask('POST', '/testing/faults', FAULT)).body;
+    await ask('POST', '/testing/records/orders', { value: 'a' });
+    const late = await ask('GET', `/testing/faults/${id}?hits=1&timeoutMs=20`);
+    expect(late.body.error).toContain("spared Odradek's own clients (odradek-testing)");
+  });
+
   it.each<[string, unknown, number, string]>([
     [
       'a slip',

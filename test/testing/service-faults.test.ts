@@ -1,6 +1,7 @@
 /** Faults and failure reports leave out the schema registry and the bookkeeping of Connect workers. */
 import { Kafka, logLevel } from 'kafkajs';
 import { beforeEach, describe, expect, it } from 'vitest';
+import { apiVersionsRequest } from '../../src/client/request-builders.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { Chaos } from '../../src/testing/chaos/chaos.ts';
 import { pendingRequestsOf, reportText } from '../../src/testing/faults/failure-report.ts';
@@ -21,8 +22,14 @@ const REFUSAL = { api: 'Produce', error: 'NOT_LEADER_OR_FOLLOWER' } as const;
 describe('by client id', () => {
   let faults: TestFaults;
   let sim: SimBroker;
+  /** Connects a client. A service introduces itself, as Odradek's client does. */
+  const connect = (clientId: string): NamedClient => {
+    const client = new NamedClient(sim, clientId);
+    if (SERVICES.includes(clientId)) client.request('ApiVersions', 3, apiVersionsRequest());
+    return client;
+  };
   const write = (clientId: string, topic = 'state'): number =>
-    new NamedClient(sim, clientId).produce(topic, 0, ['a']);
+    connect(clientId).produce(topic, 0, ['a']);
   const report = (): string =>
     reportText(faults.sent.listReported(), pendingRequestsOf(sim.broker, sim.clock.nowMs));
 
@@ -48,6 +55,32 @@ describe('by client id', () => {
     }
   });
 
+  it.each([
+    ...SERVICES,
+    ...['connect-api:8080', 'connector-offsets-app', 'odradek-connect-demo'],
+    ...['odradek-2024-demo', 'odradek-testing', 'odradek-console'],
+  ])('a fault hits an application with the client id %s', (clientId) => {
+    faults.add(REFUSAL);
+    const [nameless, java] = [new NamedClient(sim, clientId), new NamedClient(sim, clientId)];
+    java.request('ApiVersions', 3, {
+      clientSoftwareName: 'apache-kafka-java',
+      clientSoftwareVersion: '4.4.0',
+    });
+    for (const client of [nameless, java])
+      expect(client.produce('orders', 0, ['a'])).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    expect(report()).toContain(`from ${clientId}, returned NOT_LEADER_OR_FOLLOWER`);
+  });
+
+  it('hit() names only the spared clients whose requests would have matched', async () => {
+    const fault = faults.add({ ...REFUSAL, partition: 0 });
+    connect(ELECTION).produce('state', 1, ['a']);
+    await expect(fault.hit({ timeoutMs: 0 })).rejects.toThrow(/clients have sent nothing$/);
+    for (const clientId of [REGISTRY, 'connect-broker-1', REGISTRY]) write(clientId);
+    await expect(fault.hit({ timeoutMs: 0 })).rejects.toThrow(
+      `The fault spared Odradek's own clients (${REGISTRY}, connect-broker-1): to hit one, set clientId`,
+    );
+  });
+
   it.each(SERVICES)('a fault hits %s if it names its client id, topic or group', (clientId) => {
     findCoordinator(sim, 'workers');
     const named = [
@@ -56,7 +89,7 @@ describe('by client id', () => {
       faults.add({ api: 'Heartbeat', group: 'workers', error: 'REBALANCE_IN_PROGRESS' }),
       faults.add({ api: 'InitProducerId', transactionalId: 'leader', error: 'NOT_COORDINATOR' }),
     ];
-    const client = new NamedClient(sim, clientId);
+    const client = connect(clientId);
     for (let i = 0; i < 2; i++) expect(write(clientId)).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     client.request('Heartbeat', 3, { groupId: 'workers' });
     client.request('InitProducerId', 4, { transactionalId: 'leader', transactionTimeoutMs: 1000 });
@@ -67,7 +100,7 @@ describe('by client id', () => {
     const error = 'LEADER_NOT_AVAILABLE';
     const fault = faults.add({ api: 'Metadata', topic: 'orders', error, nth: 2 });
     const topics = [{ name: 'orders' }];
-    const [registry, shop] = [new NamedClient(sim, REGISTRY), new NamedClient(sim, 'shop')];
+    const [registry, shop] = [connect(REGISTRY), connect('shop')];
     registry.request('Metadata', 12, { topics: [] });
     registry.request('Metadata', 12, { topics, includeTopicAuthorizedOperations: true });
     shop.request('Metadata', 12, { topics });
@@ -80,16 +113,16 @@ describe('by client id', () => {
     write('shop');
     const any = faults.add({ api: 'Fetch', hasRecords: true, delayMs: 10 });
     const named = faults.add({ api: 'Fetch', hasRecords: true, delayMs: 10, topic: 'state' });
-    new NamedClient(sim, REGISTRY).request('Fetch', FETCH_BY_NAME, fetchRequest('state', 0, 0));
+    connect(REGISTRY).request('Fetch', FETCH_BY_NAME, fetchRequest('state', 0, 0));
     expect([any.hits, named.hits]).toEqual([0, 1]);
   });
 
-  it('a restore refuses services too', () => {
+  it('a restore refuses services too, and an application with the client id of a broker', () => {
+    const clients = [connect(REGISTRY), connect('odradek-1')];
     faults.refuseClients();
-    const registry = new NamedClient(sim, REGISTRY);
-    registry.send('Metadata', 12, { topics: [] });
+    for (const client of clients) client.send('Metadata', 12, { topics: [] });
     sim.settle();
-    expect(registry.connection.isClosed).toBe(true);
+    expect(clients.map((it) => it.connection.isClosed)).toEqual([true, true]);
   });
 
   it('chaos still counts and hits the writes of a worker in its own process, but not of the registry', () => {
@@ -102,7 +135,10 @@ describe('by client id', () => {
     });
     chaos.start();
     expect(write(REGISTRY)).toBe(ErrorCode.NONE);
-    const worker = new NamedClient(sim, 'connect-10.0.0.1:8083');
+    expect(new NamedClient(sim, 'connect-broker-1').produce('state', 0, ['a'])).toBe(
+      ErrorCode.NONE,
+    );
+    const worker = connect('connect-10.0.0.1:8083');
     expect(() => worker.produce('state', 0, ['a'])).toThrow();
     chaos.stop();
     expect(worker.connection.isClosed).toBe(true);
@@ -111,7 +147,7 @@ describe('by client id', () => {
 
   it('the report has the sent and pending requests of a service only once a fault names it', () => {
     const parked = { ...fetchRequest('state', 0, 0), minBytes: 1e6, maxWaitMs: 600_000 };
-    new NamedClient(sim, REGISTRY).send('Fetch', FETCH_BY_NAME, parked);
+    connect(REGISTRY).send('Fetch', FETCH_BY_NAME, parked);
     write(REGISTRY);
     faults.add({ ...REFUSAL, topic: 'orders' });
     write(REGISTRY);
@@ -120,12 +156,14 @@ describe('by client id', () => {
     write(REGISTRY);
     expect(report()).toContain(`from ${REGISTRY}, returned NOT_LEADER_OR_FOLLOWER: state(0)`);
     expect(report()).toContain('parkedFetch');
-    expect(faults.requests({ clientId: REGISTRY })).toHaveLength(4);
+    expect(
+      faults.requests({ clientId: REGISTRY }).filter(({ api }) => api !== 'ApiVersions'),
+    ).toHaveLength(4);
   });
 
   it("a service's polling does not displace the user's requests from the report", () => {
     write('shop', 'orders');
-    const election = new NamedClient(sim, ELECTION);
+    const election = connect(ELECTION);
     for (let i = 0; i < 1000; i++) election.request('Metadata', 12, { topics: [] });
     expect(faults.requests({ clientId: 'shop' })).toEqual([]);
     expect(report()).toContain('from shop: orders(0)');
@@ -144,7 +182,9 @@ it('a producer that never retries takes the fault, although its schema is regist
   expect(await registered.json()).toMatchObject({ id: 1 });
   await waitUntil(() => kafka.requests({ api: 'Heartbeat' })[0]?.errors);
   expect([fault.hits, heartbeat.hits]).toEqual([0, 0]);
-  await expect(fault.hit({ timeoutMs: 0 })).rejects.toThrow('clients have sent nothing');
+  await expect(fault.hit({ timeoutMs: 0 })).rejects.toThrow(
+    `clients have sent nothing. The fault spared Odradek's own clients (${REGISTRY})`,
+  );
   expect(kafka.report()).toBe('Clients have sent nothing.\nNo pending requests.');
   expect(new Set(kafka.requests().map((it) => it.clientId))).toEqual(new Set([REGISTRY, ELECTION]));
   expect((await kafka.audit()).producedRecords).toBe(1);
@@ -174,4 +214,20 @@ it("a connector's records take the fault, and its worker's bookkeeping does not"
   expect(fault.hits).toBe(1);
   expect(kafka.report()).toContain('from connector-producer-orders-0');
   expect(kafka.report()).not.toMatch(/connect-(broker|configs|status|offsets)/);
+});
+
+it('faults and the audit see a KafkaJS producer whose client id looks like one of ours', async () => {
+  await using kafka = await startTestBroker({ topics: { orders: {} } });
+  const brokers = kafka.bootstrapServers.split(',');
+  const options = { brokers, logLevel: logLevel.NOTHING, connectionTimeout: 60_000 };
+  for (const clientId of ['connect-api:8080', 'odradek-1']) {
+    kafka.faults.add({ api: 'Produce', error: 'INVALID_RECORD', times: 1 });
+    const producer = new Kafka({ ...options, clientId }).producer();
+    await producer.connect();
+    const sent = producer.send({ topic: 'orders', messages: [{ value: 'a' }] });
+    await expect(sent.finally(() => producer.disconnect())).rejects.toMatchObject({
+      type: 'INVALID_RECORD',
+    });
+  }
+  expect((await kafka.audit()).producedRecords).toBe(2);
 });

@@ -14,7 +14,7 @@ import type {
   WaitingRequest,
 } from '../../broker/server/fault-port.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';
-import { isClientRequest } from '../../protocol/client-kind.ts';
+import { isClientRequest, ownClientIdOf } from '../../protocol/client-kind.ts';
 import type { ProduceResponse } from '../../protocol/generated/produce.ts';
 import type { Audit } from '../verdict/audit.ts';
 import { BatchCopies } from './batch-copies.ts';
@@ -76,7 +76,8 @@ export class AuditedPort implements FaultPort, AuditPort {
       client: { clientId: clientId ?? '', connection },
     };
     let watch: Watch | null;
-    if (!isClientRequest(clientId)) watch = watchAdministration(apiKey, watched);
+    if (!isClientRequest(ownClientIdOf(context, request)))
+      watch = watchAdministration(apiKey, watched);
     else if (apiKey === ApiKey.Produce) watch = new ProduceWatch(watched, this.copies);
     else watch = watchClient(apiKey, watched);
     const entry: InFlight = { ticket, connection, watch, state: 'waiting' };

@@ -109,6 +109,7 @@ export class BrokerFaults implements FaultPort {
     this.seenByTicket.set(context.ticket, seen);
     // Without early responses, this Fetch would have been pending since before any fault that matches it now.
     if (taken.isRepeat) return taken.request;
+    for (const rule of this.rules) rule.noteIfSpared(seen);
     // Every fault counts the request, whichever of them hits it.
     const due = this.rules.filter(
       (it) => changesResponses(it) && it.matchesRequest(seen) && it.countMatch(),

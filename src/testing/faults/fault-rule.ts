@@ -5,7 +5,7 @@
 
 import { Prng } from '../../base/prng.ts';
 import { ApiKey, type ApiName } from '../../protocol/api-keys.ts';
-import { isBookkeeping, isClientRequest } from '../../protocol/client-kind.ts';
+import { isBookkeeping, isClientRequest, ownClientIdOf } from '../../protocol/client-kind.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { FieldShape } from '../../protocol/message-shape.ts';
 import { type ErrorLocation, requestArraysFor } from './error-location.ts';
@@ -44,6 +44,7 @@ export function isRead({ api }: SeenRequest): boolean {
 
 /** The id of the faults that no test has added, and that a test can neither list nor remove. */
 export const UNLISTED_ID = 0;
+const SPARED_CLIENTS_MAX = 20;
 
 export class FaultRule {
   readonly id: number;
@@ -72,6 +73,10 @@ export class FaultRule {
   replacedFields: Fields | null = null;
   /** Shortens the delay, also of a response that is already waiting. Only chaos sets this. */
   delayMsMax: number = Infinity;
+  /** Whether a client must also report Odradek's software name to be exempt. Chaos goes by the client id alone. */
+  checksSoftware: boolean;
+  /** Odradek's own clients whose requests the fault has skipped, for the error of `hit()`. */
+  readonly sparedClientIds: Set<string> = new Set();
   /** The number of requests that have matched, which `nth` refers to. */
   private matchCount = 0;
   private readonly selector: ResourceSelector;
@@ -81,6 +86,7 @@ export class FaultRule {
   constructor(options: FaultOptions, id: number = UNLISTED_ID) {
     this.id = id;
     this.options = options;
+    this.checksSoftware = id !== UNLISTED_ID;
     this.isAfter = appliesAfterHandling(options);
     this.errorCode = options.error === undefined ? 0 : ErrorCode[options.error];
     this.apiKey = options.api === undefined ? undefined : ApiKey[options.api as ApiName];
@@ -102,18 +108,28 @@ export class FaultRule {
    * Returns whether the fault applies to the request's broker, client id, API and version. Returns false for a disk or
    * tier fault, and if this API version cannot carry the fault's error. `matchesRequest` also checks topics and groups.
    */
-  matchesContext({ node, api, apiVersion, clientId }: SeenRequest): boolean {
+  matchesContext(seen: SeenRequest): boolean {
+    if (!this.selectsContext(seen) || this.ignores(seen)) return false;
+    return this.hasNamedResource || !this.spares(seen);
+  }
+
+  private selectsContext({ node, api, apiVersion, clientId }: SeenRequest): boolean {
     const apiKey = api.key;
     const { version, broker, clientId: wantedClientId, error, disk, tier } = this.options;
     if (disk !== undefined || tier !== undefined) return false;
     if (this.apiKey !== undefined && apiKey !== this.apiKey) return false;
     if (version !== undefined && apiVersion !== version) return false;
     if (broker !== undefined && node.nodeId !== broker) return false;
-    if (wantedClientId === undefined ? !isClientRequest(clientId) : clientId !== wantedClientId) {
-      return false;
-    }
-    if (this.spares(clientId) && !this.hasNamedResource) return false;
+    if (wantedClientId !== undefined && clientId !== wantedClientId) return false;
     return error === undefined || this.errorLocationAt(apiKey, apiVersion) !== null;
+  }
+
+  /** Returns whether the sender is a broker, a test helper or the console, and the fault names no client id. */
+  private ignores(seen: SeenRequest): boolean {
+    if (this.options.clientId !== undefined) return false;
+    return !isClientRequest(
+      this.checksSoftware ? ownClientIdOf(seen, seen.request) : seen.clientId,
+    );
   }
 
   /**
@@ -121,10 +137,19 @@ export class FaultRule {
    * service that takes a test's fault would let the test pass without testing anything. Chaos and the restore of a
    * snapshot choose their requests themselves, so their unlisted faults spare no service.
    */
-  private spares(clientId: string | null): boolean {
-    return (
-      this.id !== UNLISTED_ID && this.options.clientId === undefined && isBookkeeping(clientId)
-    );
+  private spares(seen: SeenRequest): boolean {
+    if (this.id === UNLISTED_ID || this.options.clientId !== undefined) return false;
+    return isBookkeeping(ownClientIdOf(seen, seen.request));
+  }
+
+  /** Adds the sender to `sparedClientIds` if the fault selects the request, but skips it as one of Odradek's own. */
+  noteIfSpared(seen: SeenRequest): void {
+    const spared = this.sparedClientIds;
+    const ownId = ownClientIdOf(seen, seen.request);
+    if (ownId === null || spared.has(ownId) || spared.size >= SPARED_CLIENTS_MAX) return;
+    if (this.isExhausted || !this.selectsContext(seen)) return;
+    const isSkipped = this.ignores(seen) || (this.spares(seen) && !this.names(seen));
+    if (isSkipped && (!this.hasResourceSelector || this.selectsResourceOf(seen))) spared.add(ownId);
   }
 
   /** Returns whether a test's fault names the sender of a request, or a topic, group or transactional id in it. */
@@ -158,7 +183,7 @@ export class FaultRule {
   matchesRequest(seen: SeenRequest): boolean {
     if (this.options.hasRecords === true || !this.matchesContext(seen)) return false;
     if (this.needsFullFetch(seen) && isIncremental(seen)) return false;
-    if (this.spares(seen.clientId)) return this.names(seen);
+    if (this.spares(seen)) return this.names(seen);
     if (!this.hasResourceSelector) return true;
     const at = this.errorLocationAt(seen.api.key, seen.apiVersion);
     if (at !== null && isRead(seen) && listsNoItems(seen.request, at)) return true;

@@ -235,7 +235,9 @@ export class TestFaults implements Faults {
    * called.
    */
   refuseClients(): () => void {
-    return this.insert(new FaultRule({ connection: 'close' }));
+    const rule = new FaultRule({ connection: 'close' });
+    rule.checksSoftware = true;
+    return this.insert(rule);
   }
 
   /** Applies an unlisted fault ahead of all others, until the returned function is called. */
@@ -258,13 +260,17 @@ export class TestFaults implements Faults {
     if (index >= 0) this.rules.splice(index, 1);
   }
 
-  private describeSent({ hitCount, isRemoved }: FaultRule): string {
+  private describeSent({ hitCount, isRemoved, sparedClientIds }: FaultRule): string {
     const counts = new Map<string, number>();
     for (const { api } of this.sent.listReported()) {
       counts.set(api, (counts.get(api) ?? 0) + 1);
     }
     const sent = [...counts].map(([api, count]) => `${count} ${api}`).join(', ');
     const until = isRemoved ? ' when it was removed' : '';
-    return `it had ${hitCount}${until}, and clients have sent ${sent === '' ? 'nothing' : sent}`;
+    const spared =
+      sparedClientIds.size === 0
+        ? ''
+        : `. The fault spared Odradek's own clients (${[...sparedClientIds].join(', ')}): to hit one, set clientId`;
+    return `it had ${hitCount}${until}, and clients have sent ${sent === '' ? 'nothing' : sent}${spared}`;
   }
 }

@@ -6,7 +6,7 @@ import type { RecordedRequest } from '../../broker/recorder/unreplayed-requests.
 import type { TakenRequest } from '../../broker/server/fault-port.ts';
 import type { Api } from '../../protocol/api.ts';
 import { ApiKey, requestHeaderVersion } from '../../protocol/api-keys.ts';
-import { isBookkeeping, isClientRequest } from '../../protocol/client-kind.ts';
+import { isBookkeeping, isClientRequest, ownClientIdOf } from '../../protocol/client-kind.ts';
 import { errorName } from '../../protocol/error-codes.ts';
 import { readRequestHeader } from '../../protocol/generated/headers.ts';
 import type { ProduceRequest } from '../../protocol/generated/produce.ts';
@@ -95,7 +95,8 @@ export class RequestLog {
     isNamed: () => boolean,
   ): LoggedRequest | null {
     const { requester, clientId, apiVersion: version } = context;
-    if (!isClientRequest(clientId)) return null;
+    const ownId = ownClientIdOf(context, request);
+    if (!isClientRequest(ownId)) return null;
     const repeated = isRepeat ? this.lastFetches.get(requester) : undefined;
     if (repeated !== undefined) {
       repeated.errorCodes = null;
@@ -117,7 +118,7 @@ export class RequestLog {
       errorCodes: null,
     };
     if (api.key === ApiKey.Fetch) this.lastFetches.set(requester, kept);
-    return this.add(kept, isNamed);
+    return this.add(kept, !isBookkeeping(ownId) || isNamed());
   }
 
   /** Logs a request of a recording that no broker has replayed. Only a broker knows the sender, and the topic of an id. */
@@ -127,7 +128,7 @@ export class RequestLog {
   ): void {
     if (!isClientRequest(clientId)) return;
     const isProduce = api.key === ApiKey.Produce;
-    this.add({
+    const kept: LoggedRequest = {
       api,
       version,
       clientId,
@@ -139,12 +140,13 @@ export class RequestLog {
       frame: isProduce ? EMPTY_FRAME : Buffer.from(frame),
       produce: isProduce ? produced(request as ProduceRequest) : null,
       errorCodes: null,
-    });
+    };
+    this.add(kept, !isBookkeeping(clientId));
   }
 
-  private add(kept: LoggedRequest, isNamed?: () => boolean): LoggedRequest {
+  private add(kept: LoggedRequest, isReported: boolean): LoggedRequest {
     this.all.add(kept);
-    if (!isBookkeeping(kept.clientId) || isNamed?.()) this.reported.add(kept);
+    if (isReported) this.reported.add(kept);
     return kept;
   }
 

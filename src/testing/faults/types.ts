@@ -100,7 +100,7 @@ export type Fault = {
   /**
    * Waits until the fault has been hit `count` times (default: 1).
    *
-   * @throws {WaitError} On timeout. The message lists the requests that clients have sent.
+   * @throws {WaitError} On timeout. The message lists the requests that clients have sent, and the spared clients.
    * @throws {FaultError} If `count` exceeds the fault's `times`, or if its event has failed.
    */
   hit(options?: HitOptions): Promise<void>;

@@ -10,6 +10,7 @@ import { checkResponse } from '../../client/kafka-error.ts';
 import { wallMs } from '../../platform/real-time.ts';
 import { isBookkeeping } from '../../protocol/client-kind.ts';
 import { securityProtocolOf } from '../../protocol/config/endpoints.ts';
+import { SOFTWARE_NAME } from '../../protocol/node-software.ts';
 import type { Broker, StartBrokerOptions } from '../../start/library/broker-options.ts';
 import { BROKER_OPTION_TYPES } from '../../start/library/library-spec.ts';
 import type { ServiceAccess } from '../../start/library/service-options.ts';
@@ -273,7 +274,10 @@ async function reportOf(api: TestingClient, ending: string): Promise<string> {
   try {
     const { items } = await api.call('GET /testing/requests');
     const { tickets } = await api.call('GET /inspect/tickets', { query: { limit: 1000 } });
-    const sent = items.filter((it) => isOwn(it) && !isBookkeeping(it.clientId));
+    const sent = items.filter(
+      (it) =>
+        isOwn(it) && !(it.software.startsWith(`${SOFTWARE_NAME} `) && isBookkeeping(it.clientId)),
+    );
     return reportText(sent, tickets.filter(isOwn));
   } catch (error) {
     return `Cannot fetch the request log from the broker: ${messageOf(error)}`;
