@@ -190,7 +190,9 @@ it.each<Row>([
   ['kafka-topics --delete --topic=', NOTHING],
   ['kafka-topics --list', NOTHING, '__consumer_offsets'],
   ['kafka-topics --list --exclude-internal', NOTHING, 'orders', '__'],
-  ['kafka-topics --describe --exclude-internal', NOTHING, 'orders', '__'],
+  ['kafka-topics --describe', NOTHING, 'Topic: __'],
+  // A random topic id can contain `__` too.
+  ['kafka-topics --describe --exclude-internal', NOTHING, 'orders', 'Topic: __'],
   ['kafka-topics --delete --if-exists', NOTHING, 'Missing required argument "[topic]"'],
   ['kafka-topics --delete --list --topic lines', NOTHING, 'exactly one action'],
 ])('%s changes "%s"', check);
