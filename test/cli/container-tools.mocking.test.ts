@@ -4,8 +4,8 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, 
 import { runCommandLine } from '../../src/cli/command-line.ts';
 import { readLocalBroker } from '../../src/containers/image/runtime/local-broker.ts';
 import { type Broker, startBroker } from '../../src/index.ts';
-import { findFreePorts } from '../../src/platform/net/free-ports.ts';
 import { acceptsConnections } from '../../src/platform/net/listen.ts';
+import { freePort } from '../support/free-port.js';
 import { runCommand } from './run-command.ts';
 
 vi.mock('../../src/containers/image/runtime/local-broker.ts');
@@ -48,7 +48,7 @@ describe("Kafka's tools", () => {
   });
 
   it('in place of a real image, a tool waits for a broker that is still starting', async () => {
-    const [port] = await findFreePorts('127.0.0.1', 1);
+    const port = await freePort();
     let late: Broker | undefined;
     vi.stubEnv('ODRADEK_REPLACES', 'apache/kafka');
     onTestFinished(async () => {
@@ -59,7 +59,7 @@ describe("Kafka's tools", () => {
     vi.mocked(acceptsConnections)
       .mockImplementationOnce(async () => false)
       .mockImplementationOnce(async () => {
-        late = await startBroker({ port: port!, memory: true });
+        late = await startBroker({ port, memory: true });
         return true;
       });
     expect(

@@ -4,8 +4,8 @@ import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync } from 'nod
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
-import { findFreePorts } from '../../src/platform/net/free-ports.ts';
 import { accepts } from '../support/accepts.js';
+import { freePorts } from '../support/free-port.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { buildProgram, Program } from './program-process.ts';
 
@@ -122,7 +122,7 @@ it('stop leaves the brokers of other directories alone, unless it gets a port or
 });
 
 it('a broker shuts down if --detach is killed while it waits for the startup', async () => {
-  const [adminPort, ...ports] = await findFreePorts('127.0.0.1', 4);
+  const [adminPort, ...ports] = await freePorts(4);
   // The node waits for a second voter, which never starts.
   const config = [
     `listeners=PLAINTEXT://127.0.0.1:${ports[0]},CONTROLLER://127.0.0.1:${ports[1]}`,

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
-import { findFreePorts } from '../../src/platform/net/free-ports.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import type { ResponseOf } from '../simulator/messages.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from '../simulator/topics.ts';
+import { freePort } from '../support/free-port.js';
 import { waitUntil } from '../support/progress.ts';
 import { TcpClient } from '../support/tcp-client.ts';
 import { temporaryDirectory } from '../support/temporary-directory.js';
@@ -20,7 +20,7 @@ const nodes: Map<number, Node> = new Map();
 beforeAll(async () => {
   buildProgram();
   directory = temporaryDirectory();
-  [controllerPort] = (await findFreePorts('127.0.0.1', 1)) as [number];
+  controllerPort = await freePort();
   await start(1);
   await askForCoordinators();
   await start(2);

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { parseProperties } from '../../src/base/text/properties.ts';
 import { newProgram } from '../../src/cli/program.ts';
 import { type Broker, startBroker } from '../../src/index.ts';
-import { findFreePorts } from '../../src/platform/net/free-ports.ts';
+import { freePorts } from '../support/free-port.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const CLUSTER_ID = 'MkU3OEVBNTcwNTJENDM2Qg';
@@ -14,7 +14,7 @@ const brokers: Broker[] = [];
 let ports: number[];
 
 beforeEach(async () => {
-  ports = await findFreePorts('127.0.0.1', 4);
+  ports = await freePorts(4);
   directory = temporaryDirectory();
   writeConfig(1);
   writeConfig(2);

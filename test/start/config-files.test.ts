@@ -6,13 +6,13 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { parseProperties } from '../../src/base/text/properties.ts';
 import { KafkaConfig } from '../../src/broker/core/config/kafka-config.ts';
 import { startBroker } from '../../src/index.ts';
-import { findFreePorts } from '../../src/platform/net/free-ports.ts';
 import {
   readNodeConfig,
   suspiciousValueWarnings,
   unknownConfigWarning,
 } from '../../src/start/node-config.ts';
 import { nodeProperties } from '../../src/start/node-properties.ts';
+import { freePort } from '../support/free-port.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const fixtures = fileURLToPath(new URL('../fixtures/config/', import.meta.url));
@@ -146,7 +146,7 @@ function messageOf(work: () => unknown): string {
 }
 
 it('a bootstrap server on localhost matches a controller on 127.0.0.1', async () => {
-  const [port] = await findFreePorts('127.0.0.1', 1);
+  const port = await freePort();
   const broker = await startBroker({
     config: {
       'process.roles': 'broker,controller',

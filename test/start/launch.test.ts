@@ -2,11 +2,12 @@
 import { existsSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
 import { StoppedAtStartError } from '../../src/broker/runtime/broker-process.ts';
-import { checkPortFree, findFreePorts } from '../../src/platform/net/free-ports.ts';
+import { checkPortFree } from '../../src/platform/net/free-ports.ts';
 import { type LaunchPlan, prepareLaunch } from '../../src/start/launch.ts';
 import type { LocalCluster } from '../../src/start/local-cluster.ts';
 import { plainNode } from '../../src/start/single-node.ts';
 import { startTestBroker, startTestCluster } from '../../src/testing/index.ts';
+import { freePort, freePorts } from '../support/free-port.js';
 import { launchWithApi } from '../testing/launch-with-api.ts';
 
 const HOST = '127.0.0.1';
@@ -30,7 +31,7 @@ async function post(
 }
 
 it('nodes with their own properties form a cluster, which a node and a service can join later', async () => {
-  const ports = await findFreePorts(HOST, 3);
+  const ports = await freePorts(3);
   const node = (id: number) =>
     new Map([
       ['node.id', String(id)],
@@ -61,7 +62,7 @@ it('nodes with their own properties form a cluster, which a node and a service c
 });
 
 it('a failed step leaves no port and no CA file', async () => {
-  const [port = 0, restPort = 0] = await findFreePorts(HOST, 2);
+  const [port = 0, restPort = 0] = await freePorts(2);
   const onReady = () => Promise.reject(new Error('no luck'));
   const launch = await prepareLaunch(
     { ...PLAN, port, tls: 'temporary', services: [{ kind: 'rest', port: restPort }], onReady },
@@ -75,7 +76,7 @@ it('a failed step leaves no port and no CA file', async () => {
 });
 
 it('no service starts after a shutdown has interrupted the startup', async () => {
-  const [port = 0] = await findFreePorts(HOST, 1);
+  const port = await freePort();
   const topics: LaunchPlan['topics'] = { names: [], create: (it) => it.stop() };
   const launch = await prepareLaunch(
     { ...PLAN, topics, services: [{ kind: 'rest', port }] },

@@ -6,7 +6,6 @@ import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import type { RunningBroker } from '../../src/broker/runtime/running-broker.ts';
 import { format } from '../../src/cli/storage/format.ts';
 import { type Broker, startBroker } from '../../src/index.ts';
-import { findFreePorts } from '../../src/platform/net/free-ports.ts';
 import { clientTlsOf, connectTls } from '../../src/platform/tls/client-tls.ts';
 import { startAdmin } from '../../src/start/admin.ts';
 import { readNodeConfig } from '../../src/start/node-config.ts';
@@ -14,6 +13,7 @@ import { startBrokerProcess } from '../broker/runtime/start-process.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from '../simulator/topics.ts';
 import { authenticateClient } from '../support/authenticate.ts';
 import { createTopicOverTcp } from '../support/create-topic.ts';
+import { freePort, freePorts } from '../support/free-port.js';
 import { waitUntil } from '../support/progress.ts';
 import { TcpClient } from '../support/tcp-client.ts';
 import { temporaryDirectory } from '../support/temporary-directory.js';
@@ -49,7 +49,7 @@ function propertiesOf(nodeId: number, ports: readonly number[]): string {
 
 beforeAll(async () => {
   directory = temporaryDirectory();
-  const ports = await findFreePorts('127.0.0.1', NODE_IDS.length * PORTS.length);
+  const ports = await freePorts(NODE_IDS.length * PORTS.length);
   const note = (message: string): void => {
     // On a busy machine, the first election can take long enough to be reported.
     const isStarting = nodes.length < NODE_IDS.length;
@@ -136,7 +136,7 @@ it('three nodes with TLS and SASL between them elect a leader, replicate, and fo
 });
 
 it('nodes can authenticate to each other with mutual TLS alone', async () => {
-  const [port] = (await findFreePorts('127.0.0.1', 1)) as [number];
+  const port = await freePort();
   const start = (nodeId: number): Promise<Broker> => {
     const controller = nodeId === 1 ? `,CONTROLLER://127.0.0.1:${port}` : '';
     const config = {

@@ -1,10 +1,10 @@
 import { afterEach, beforeAll, expect, it } from 'vitest';
-import { findFreePorts } from '../../src/platform/net/free-ports.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { layOut, memberProperties } from '../../src/start/cluster-properties.ts';
 import { nodeProperties } from '../../src/start/node-properties.ts';
 import { startTestBroker, startTestCluster } from '../../src/testing/index.ts';
 import { buildProgram, killAll, Program } from '../cli/program-process.ts';
+import { freePorts } from '../support/free-port.js';
 import { TcpClient } from '../support/tcp-client.ts';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 
@@ -42,7 +42,7 @@ it('the helpers of a strict test broker work', async () => {
 });
 
 it('a test cluster listens on its ports, where 0 is a free port', async () => {
-  const [first, third] = await findFreePorts(HOST, 2);
+  const [first, third] = await freePorts(2);
   await using kafka = await startTestCluster({ ports: [first!, 0, third!], strict: true });
   expect(kafka.bootstrapServers).toMatch(
     new RegExp(`^${HOST}:${first},${HOST}:[1-9]\\d+,${HOST}:${third}$`),
@@ -73,7 +73,7 @@ it.each([
 });
 
 it('odradek start --testing takes --ports and --strict', async () => {
-  const ports = await findFreePorts(HOST, 3);
+  const ports = await freePorts(3);
   const args = ['start', '--testing', '--memory', '--strict', `--ports=${ports}`];
   const addresses = await new Program(args).serving();
   expect(addresses).toEqual(ports.map((port) => `${HOST}:${port}`));

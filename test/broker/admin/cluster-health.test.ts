@@ -3,10 +3,10 @@ import { afterEach, expect, it } from 'vitest';
 import type { ClusterHealth } from '../../../src/broker/admin/cluster-health.ts';
 import { KafkaConfig } from '../../../src/broker/core/config/kafka-config.ts';
 import { BrokerProcess } from '../../../src/broker/runtime/broker-process.ts';
-import { findFreePorts } from '../../../src/platform/net/free-ports.ts';
 import { LazyPinoLogger } from '../../../src/platform/process/pino-logger.ts';
 import { startAdmin } from '../../../src/start/admin.ts';
 import { runCommand } from '../../cli/run-command.ts';
+import { freePorts } from '../../support/free-port.js';
 
 type Properties = Record<string, string>;
 
@@ -24,7 +24,7 @@ afterEach(async () => {
 
 /** Starts a majority of the voters, and the brokers 11 and 12. */
 async function start(voterCount: number, ofBrokers: Properties = {}) {
-  const ports = await findFreePorts('127.0.0.1', voterCount);
+  const ports = await freePorts(voterCount);
   const add = (nodeId: number, own: Properties): BrokerProcess => {
     const properties = {
       'node.id': String(nodeId),

@@ -6,11 +6,11 @@ import { Client } from '../../../src/client/client.ts';
 import type { Session } from '../../../src/console/api-types.ts';
 import type { FindingList } from '../../../src/console/monitor/overview-types.ts';
 import { type Broker, startCluster } from '../../../src/index.ts';
-import { findFreePorts } from '../../../src/platform/net/free-ports.ts';
 import { startTestCluster } from '../../../src/testing/index.ts';
 import { runCommand } from '../../cli/run-command.ts';
 import { callApi, tokenOf } from '../../console/api-client.ts';
 import { startFailingConsumer, startHungConsumer } from '../../console/troubled-clients.ts';
+import { freePort } from '../../support/free-port.js';
 import { until } from '../../support/until.js';
 
 const TIMEOUT_MS = 120_000;
@@ -105,7 +105,7 @@ it('reports the offset on which a handler fails in every sample, also while its 
 });
 
 it('says what to do if there is no admin server', async () => {
-  const [port] = await findFreePorts('127.0.0.1', 1);
+  const port = await freePort();
   await expect(why('--admin', `http://127.0.0.1:${port}`)).rejects.toThrow(
     /ECONNREFUSED.*\nPass a broker with -b HOST:PORT, or start one with --admin-port 9644/,
   );

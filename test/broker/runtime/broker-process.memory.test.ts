@@ -13,13 +13,13 @@ import {
   startBroker,
   startCluster,
 } from '../../../src/index.ts';
-import { findFreePorts } from '../../../src/platform/net/free-ports.ts';
 import { LazyPinoLogger } from '../../../src/platform/process/pino-logger.ts';
 import { startAdmin } from '../../../src/start/admin.ts';
 import { nodeProperties } from '../../../src/start/node-properties.ts';
 import { encodeRequest } from '../../simulator/messages.ts';
 import { batchesOf, batchOf, fetchRequest, produceRequest } from '../../simulator/topics.ts';
 import { createTopicOverTcp } from '../../support/create-topic.ts';
+import { freePort } from '../../support/free-port.js';
 import { framed, TcpClient } from '../../support/tcp-client.ts';
 
 const brokers: Broker[] = [];
@@ -115,7 +115,7 @@ describe('listeners', () => {
   });
 
   it('the listeners of a controller-only node serve tools and close at shutdown', async () => {
-    const [port] = (await findFreePorts('127.0.0.1', 1)) as [number];
+    const port = await freePort();
     const broker = await start({
       config: {
         'process.roles': 'controller',

@@ -8,11 +8,11 @@ import { TOOL_SYNTAX } from '../../../src/cli/rpk/tool-syntax.ts';
 import { ComposeStack } from '../../../src/containers/compose/compose-stack.ts';
 import { readProject } from '../../../src/containers/compose/file/project.ts';
 import { hostEndpoints } from '../../../src/containers/compose/host-addresses.ts';
-import { findFreePorts } from '../../../src/platform/net/free-ports.ts';
 import { LazyPinoLogger } from '../../../src/platform/process/pino-logger.ts';
+import { freePorts } from '../../support/free-port.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 
-const [port, otherPort] = await findFreePorts('localhost', 2);
+const [port, otherPort] = await freePorts(2);
 const ON_HOST = `PLAINTEXT://localhost:${port}`;
 const ZOOKEEPER = {
   KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181',

@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { Kafka, logLevel } from 'kafkajs';
 import { afterEach, beforeAll, expect, it } from 'vitest';
 import { stringify } from 'yaml';
-import { findFreePorts } from '../../../src/platform/net/free-ports.ts';
 import { buildProgram, killAll, Program } from '../../cli/program-process.ts';
+import { freePorts } from '../../support/free-port.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 
-const [port, registryPort] = await findFreePorts('localhost', 2);
+const [port, registryPort] = await freePorts(2);
 const image = 'confluentinc/cp-schema-registry:7.6.0';
 const TARGET =
   '--broker-list kafka:29092 --topic t --property schema.registry.url=http://registry:8081';

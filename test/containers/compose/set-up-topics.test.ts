@@ -3,15 +3,15 @@ import { join } from 'node:path';
 import { type Admin, ConfigResourceTypes, Kafka, type KafkaConfig, logLevel } from 'kafkajs';
 import { afterEach, beforeAll, expect, it } from 'vitest';
 import { stringify } from 'yaml';
-import { findFreePorts } from '../../../src/platform/net/free-ports.ts';
 import { buildProgram, killAll, Program } from '../../cli/program-process.ts';
+import { freePorts } from '../../support/free-port.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { untilSucceeds } from '../../support/until.js';
 
 const TIMEOUT_MS = 120_000;
 const DYNAMIC_TOPIC_CONFIG = 1;
 const TOPICS = 'kafka-topics --bootstrap-server kafka:29092';
-const [port = 0, secondPort = 0, otherPort = 0] = await findFreePorts('localhost', 3);
+const [port = 0, secondPort = 0, otherPort = 0] = await freePorts(3);
 const image = 'confluentinc/cp-kafka:7.6.0';
 const zookeeper = { image: 'zookeeper:3.8' };
 

@@ -5,12 +5,12 @@ import { dirname, join } from 'node:path';
 import { Kafka, logLevel } from 'kafkajs';
 import { afterEach, beforeAll, expect, it, onTestFailed } from 'vitest';
 import { stringify } from 'yaml';
-import { findFreePorts } from '../../../src/platform/net/free-ports.ts';
 import { buildProgram, killAll, Program } from '../../cli/program-process.ts';
 import { accepts } from '../../support/accepts.js';
+import { freePorts } from '../../support/free-port.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 
-const [port, registryPort, uiPort] = await findFreePorts('localhost', 3);
+const [port, registryPort, uiPort] = await freePorts(3);
 const image = 'confluentinc/cp-kafka:7.6.0';
 const SERVER = '--bootstrap-server kafka:29092';
 const kafka = {

@@ -3,9 +3,9 @@ import { type AddressInfo, createServer, type Server } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { afterEach, expect, it } from 'vitest';
 import { startBroker } from '../../../src/index.ts';
-import { findFreePorts } from '../../../src/platform/net/free-ports.ts';
 import { listenOn } from '../../../src/platform/net/listen.ts';
 import { accepts } from '../../support/accepts.js';
+import { freePort } from '../../support/free-port.js';
 import { TcpClient } from '../../support/tcp-client.ts';
 
 const hasIpv6 = Object.values(networkInterfaces())
@@ -79,10 +79,10 @@ it.runIf(hasIpv6)('a broker listens on ::1 too, unless its host is set', async (
 });
 
 it.runIf(hasIpv6)('a broker starts although another server has its port on ::1', async () => {
-  const [port] = await findFreePorts('127.0.0.1', 1);
+  const port = await freePort();
   const other = createServer().listen(port, '::1');
   servers.push(other);
   await once(other, 'listening');
-  await using broker = await startBroker({ port: port! });
+  await using broker = await startBroker({ port });
   expect(await accepts(broker.bootstrapServers)).toBe(true);
 });

@@ -2,10 +2,11 @@
 // outside a container, and an empty container, which shows Docker's own overhead.
 import { spawn } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { connect, createServer } from 'node:net';
+import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { freePort } from '../../support/free-port.js';
 import { run } from '../../support/run.js';
 import { until } from '../../support/until.js';
 import { image, variables } from './container.js';
@@ -114,14 +115,5 @@ function answers(port) {
     socket.once('data', () => end(true));
     socket.once('close', () => end(false));
     socket.once('error', () => end(false));
-  });
-}
-
-function freePort() {
-  return new Promise((resolve) => {
-    const server = createServer().listen(0, '127.0.0.1', () => {
-      const { port } = server.address();
-      server.close(() => resolve(port));
-    });
   });
 }

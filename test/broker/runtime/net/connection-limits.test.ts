@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { type Broker, type ConfigOptions, startBroker } from '../../../../src/index.ts';
-import { findFreePorts } from '../../../../src/platform/net/free-ports.ts';
+import { freePorts } from '../../../support/free-port.js';
 import { TcpClient } from '../../../support/tcp-client.ts';
 
 const brokers: Broker[] = [];
@@ -167,7 +167,7 @@ describe('a dynamic config that would lock out all clients', () => {
   it.each(LOCK_OUTS)('an already stored %s=0 does not lock out clients', async (name) => {
     const directory = mkdtempSync(join(tmpdir(), 'odradek-limits-'));
     directories.push(directory);
-    const [port, controllerPort] = (await findFreePorts('127.0.0.1', 2)) as [number, number];
+    const [port, controllerPort] = (await freePorts(2)) as [number, number];
     const config = {
       'process.roles': 'broker,controller',
       'node.id': 1,

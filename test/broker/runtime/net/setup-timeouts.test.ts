@@ -6,10 +6,10 @@ import { expect, it } from 'vitest';
 import type { TransportEvents } from '../../../../src/broker/connections/transport.ts';
 import { TcpClient } from '../../../../src/broker/runtime/net/tcp-client.ts';
 import { startBroker } from '../../../../src/index.ts';
-import { findFreePorts } from '../../../../src/platform/net/free-ports.ts';
+import { freePort } from '../../../support/free-port.js';
 
 it('a broker whose controllers do not respond fails after server.max.startup.time.ms', async () => {
-  const [controllerPort] = await findFreePorts('127.0.0.1', 1);
+  const controllerPort = await freePort();
   const config = {
     'process.roles': 'broker',
     'node.id': 2,
