@@ -204,6 +204,7 @@ const GOLDEN = [
   ['odradek-d55860c-after-kill', 'odradek-d55860c-records'],
   ['odradek-4edff11-after-kill', 'odradek-4edff11-records'],
   ['odradek-652c000-after-kill', 'odradek-652c000-records'],
+  ['odradek-c30f6d4-after-kill', 'odradek-c30f6d4-records'],
 ];
 
 export async function runGoldenSuite(context, javaProgram) {

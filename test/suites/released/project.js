@@ -52,6 +52,12 @@ export const ENTRY_POINTS = [...LIBRARIES.keys(), ...LAUNCHERS.keys()];
 /** The test runners of the examples, which the install suite provides. */
 const RUNNERS = ['@types', 'jest', 'jest-environment-node', 'mocha', 'ts-jest', 'typescript'];
 
+/** The tests of a release get their ports from today's helper, because the release's own helpers reserve none. */
+const FREE_PORT = pathToFileURL(join(root, 'test/support/free-port.js')).href;
+const RESERVED_PORTS = `export * from './free-ports.released.js';
+import { freePorts } from '${FREE_PORT}';
+export const findFreePorts = (_host, count) => freePorts(count);`;
+
 let project;
 const folderByCommit = new Map();
 
@@ -121,8 +127,12 @@ async function createFolder(commit) {
         pathToFileURL(join(root, compiledPath(LAUNCHERS.get(source)))).href;
       write(compiledPath(source), `export * from '${today}';${movedExport(source)}`);
       write(compiledPath(source, '.released.js'), code);
+    } else if (source.endsWith('/free-ports.ts')) {
+      write(compiledPath(source), RESERVED_PORTS);
+      write(compiledPath(source, '.released.js'), code);
     } else write(compiledPath(source), code);
   }
+  write('test/support/free-port.js', `export * from '${FREE_PORT}';`);
   // Without a name, `odradek` is the installed package and not this folder.
   const manifest = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
   write('package.json', JSON.stringify({ ...manifest, name: undefined }));

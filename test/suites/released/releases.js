@@ -14,6 +14,7 @@ export const RELEASES = [
   'd55860c',
   '4edff11',
   '652c000',
+  'c30f6d4',
 ];
 
 /** The releases whose error messages have all been rewritten since. any-wording.js applies to their tests. */
