@@ -3,6 +3,7 @@
  * the broker after a restart. Apache Kafka ignores these files, because it scans only subdirectories.
  */
 
+import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { UserError } from '../../base/user-error.ts';
@@ -38,7 +39,8 @@ export function openCertificate(options: NodeOptions, isStored: boolean): OpenCe
   }
   prepareDefaultDataDir([directory], options);
   try {
-    const { certificate, caFile } = loadOrCreateIn(directory, names);
+    const earlier = nodeProperties(options).has('log.dirs') ? null : findEarlier(names);
+    const { certificate, caFile } = loadOrCreateIn(directory, names, earlier);
     return { certificate, tls: { ca: certificate.ca, caFile }, close: () => {} };
   } catch (error) {
     throw directoryError('log.dirs', [directory], error);
@@ -54,23 +56,51 @@ function findDataDir(options: NodeOptions): string | null {
 
 type StoredCertificate = { readonly certificate: LocalCertificate; readonly caFile: string };
 
-function loadOrCreateIn(directory: string, names: readonly string[]): StoredCertificate {
-  const caFile = join(directory, 'ca.pem');
-  const certificateFile = join(directory, 'broker-certificate.pem');
-  const keyFile = join(directory, 'broker-key.pem');
-  const files = [caFile, certificateFile, keyFile];
-  if (files.every((file) => existsSync(file))) {
-    const [ca, certificate, key] = files.map((file) => readFileSync(file, 'utf8')) as [
-      string,
-      string,
-      string,
-    ];
-    const kept = { ca, certificate, key };
-    if (isUsable(kept, names, wallMs())) return { certificate: kept, caFile };
+function filesIn(directory: string): [ca: string, certificate: string, key: string] {
+  const at = (name: string): string => join(directory, name);
+  return [at('ca.pem'), at('broker-certificate.pem'), at('broker-key.pem')];
+}
+
+function loadUsable(directory: string, names: readonly string[]): StoredCertificate | null {
+  const files = filesIn(directory);
+  if (!files.every((file) => existsSync(file))) return null;
+  const [ca = '', certificate = '', key = ''] = files.map((file) => readFileSync(file, 'utf8'));
+  const kept = { ca, certificate, key };
+  return isUsable(kept, names, wallMs()) ? { certificate: kept, caFile: files[0] } : null;
+}
+
+/** Returns the certificate that an earlier release has generated in the working directory, as it did without `log.dirs`. */
+function findEarlier(names: readonly string[]): StoredCertificate | null {
+  try {
+    const stored = loadUsable(resolve(), names);
+    if (stored === null || !isGenerated(stored.certificate.ca)) return null;
+    const { certificate, key } = stored.certificate;
+    return new X509Certificate(certificate).checkPrivateKey(createPrivateKey(key)) ? stored : null;
+  } catch {
+    // A user's files of these names can have any content and permissions.
+    return null;
   }
-  refuseForeignFiles([caFile, certificateFile], keyFile);
+}
+
+/** Clients trust the `earlier` certificate, unless a CA has been generated in `directory` since. */
+function loadOrCreateIn(
+  directory: string,
+  names: readonly string[],
+  earlier: StoredCertificate | null,
+): StoredCertificate {
+  const stored = loadUsable(directory, names);
+  if (stored !== null) return stored;
+  const [caFile, certificateFile, keyFile] = filesIn(directory);
+  const trusted = hasContent(caFile) && isGenerated(readFileSync(caFile, 'utf8')) ? null : earlier;
+  const foreign = findForeignFile([caFile, certificateFile], keyFile);
+  if (foreign !== undefined) {
+    if (trusted !== null) return trusted;
+    throw new UserError(
+      `--tls would overwrite ${foreign}, which Odradek did not generate: move that file, or choose another --data-dir`,
+    );
+  }
   makeDirectories(directory);
-  const made = newLocalCertificate(names, wallMs());
+  const made = trusted?.certificate ?? newLocalCertificate(names, wallMs());
   writeFileSync(withoutLink(certificateFile), made.certificate);
   writeFileSync(withoutLink(keyFile), made.key, { mode: 0o600 });
   writeFileSync(withoutLink(caFile), made.ca);
@@ -78,16 +108,13 @@ function loadOrCreateIn(directory: string, names: readonly string[]): StoredCert
 }
 
 /** A key does not show who made it, so it counts as generated only beside a generated certificate. */
-function refuseForeignFiles(certificateFiles: readonly string[], keyFile: string): void {
-  const hasContent = (it: string): boolean =>
-    !isLink(it) && existsSync(it) && statSync(it).size > 0;
+function findForeignFile(certificateFiles: readonly string[], keyFile: string): string | undefined {
   const stored = certificateFiles.filter(hasContent);
-  const foreign =
-    stored.length === 0
-      ? [keyFile].find(hasContent)
-      : stored.find((it) => !isGenerated(readFileSync(it, 'utf8')));
-  if (foreign === undefined) return;
-  throw new UserError(
-    `--tls would overwrite ${foreign}, which Odradek did not generate: move that file, or choose another --data-dir`,
-  );
+  return stored.length === 0
+    ? [keyFile].find(hasContent)
+    : stored.find((it) => !isGenerated(readFileSync(it, 'utf8')));
+}
+
+function hasContent(path: string): boolean {
+  return !isLink(path) && existsSync(path) && statSync(path).size > 0;
 }
