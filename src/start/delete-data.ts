@@ -4,21 +4,37 @@
  * stay, because clients trust them.
  */
 
-import { existsSync, readdirSync, renameSync, rmdirSync, statSync, unlinkSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import {
+  existsSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmdirSync,
+  statSync,
+  unlinkSync,
+} from 'node:fs';
+import { join, relative, resolve } from 'node:path';
 import { UserError } from '../base/user-error.ts';
 import type { FileInfo } from '../broker/log/disk.ts';
-import { markedDirectoryName, parseLogDirectoryName } from '../broker/log/file-names.ts';
+import {
+  isEvidenceOfLog,
+  isPendingFile,
+  markedDirectoryName,
+  parseLogDirectoryName,
+} from '../broker/log/file-names.ts';
 import { isDesktopFile, isForeignFolder } from '../broker/log/foreign-entries.ts';
+import { isLogDirFile, isOwnFile } from '../broker/runtime/disk/own-files.ts';
+import { JOURNAL_FILE } from '../broker/runtime/disk/pending-changes.ts';
 import { META_PROPERTIES_FILE } from '../broker/storage/meta-properties.ts';
 import { MANIFEST_FILE } from '../broker/storage/saved-snapshot.ts';
 import { METADATA_PARTITION_DIRECTORY } from '../broker/storage/storage-format.ts';
 import { lockDirectories } from '../platform/files/directory-lock.ts';
 import { isWithin, realPathOf } from '../platform/files/path-containment.ts';
 import { isLink } from '../platform/files/symbolic-links.ts';
+import { pathWord } from '../platform/process/shell-word.ts';
 import { randomBytes } from '../platform/random-bytes.ts';
 import { storedNodeIds } from './cluster-directories.ts';
-import { isOwnFile } from './own-files.ts';
+import { DEFAULT_DATA_DIR } from './node-properties.ts';
 
 /** Returns the formatted log directories among `dataDirs` and their `broker-N` directories. */
 export function findLogDirs(dataDirs: readonly string[]): string[] {
@@ -47,20 +63,33 @@ export function findLogDirs(dataDirs: readonly string[]): string[] {
  */
 export function findDeletable(dataDirs: readonly string[], named: readonly string[]): string[] {
   const logDirs = findLogDirs(dataDirs);
-  for (const logDir of logDirs) {
+  const links = logDirs.flatMap((logDir) => {
     const above = dataDirs.map((it) => resolve(it)).filter((it) => isWithin(it, logDir));
-    const link = [...above, logDir, join(logDir, METADATA_PARTITION_DIRECTORY)].find(
+    // A node behind a broken link would return with the data of the deleted cluster.
+    const absentNodes = above
+      .filter((it) => !logDirs.includes(it))
+      .flatMap((it) => storedNodeIds(it).map((id) => join(it, `broker-${id}`)))
+      .filter((it) => !existsSync(it));
+    return [...above, logDir, join(logDir, METADATA_PARTITION_DIRECTORY), ...absentNodes].filter(
       (it) => !named.includes(it) && isLink(it),
     );
-    if (link !== undefined) throw linkNotFollowed(link);
-  }
-  return logDirs;
+  });
+  if (links.length === 0) return logDirs;
+  // `--data-dir` can name only the default directory, and not a link inside a data directory.
+  const inner = links.find((it) => it !== resolve(DEFAULT_DATA_DIR));
+  throw inner === undefined ? linkNotFollowed(links[0]!, links[0]) : linkNotFollowed(inner);
 }
 
-export function linkNotFollowed(link: string): UserError {
+/** `dataDir` is the value of `--data-dir` with which `--fresh` would follow the link, if there is one. */
+export function linkNotFollowed(link: string, dataDir?: string): UserError {
+  const problem = `${link} is a symbolic link, which --fresh does not follow`;
+  const deletion = `delete the data in ${realPathOf(dataDir ?? link)}`;
+  if (dataDir === undefined)
+    return new UserError(`${problem}: remove the link, or ${deletion} yourself`);
+  // A comma would separate two log directories.
+  const word = pathWord(dataDir.includes(',') ? relative('.', dataDir) : dataDir);
   return new UserError(
-    `${link} is a symbolic link, which --fresh does not follow: ` +
-      `remove the link, or delete the data in ${realPathOf(link)} yourself`,
+    `${problem}: to ${deletion}, stop its broker if it is running, and add --data-dir ${word} to odradek start --fresh`,
   );
 }
 
@@ -84,7 +113,7 @@ export async function deleteLogDirs(
         const stray = entry.isDirectory() ? deletePartition(logDir, entry.name) : null;
         if (stray !== null) strays.push(stray);
       }
-      deleteOwnFiles(logDir);
+      deleteLogDirFiles(logDir);
     }
     // These files go last, so that an interrupted deletion can be repeated.
     for (const logDir of logDirs) unlinkSync(join(logDir, META_PROPERTIES_FILE));
@@ -126,11 +155,25 @@ function entriesOf(directory: string): Pick<FileInfo, 'name' | 'isDirectory'>[] 
   });
 }
 
-/** Deletes a broker's files. If such a file is a symbolic link, this removes the link and keeps its target. */
-function deleteOwnFiles(directory: string): void {
-  for (const entry of readdirSync(directory, { withFileTypes: true })) {
-    if (!entry.isDirectory() && isOwnFile(entry.name) && entry.name !== META_PROPERTIES_FILE)
-      unlinkSync(join(directory, entry.name));
+/** A file such as `3.pending` is a broker's only if the journal of pending changes names it. */
+function deleteLogDirFiles(logDir: string): void {
+  const path = join(logDir, JOURNAL_FILE);
+  const journal = existsSync(path) ? readFileSync(path, 'utf8') : '';
+  deleteFiles(logDir, (name) => isPendingFile(name) && journal.includes(JSON.stringify(name)));
+  deleteFiles(logDir, isLogDirFile);
+}
+
+/** The files that identify a log go last, so that an interrupted deletion can be repeated. */
+function deleteOwnFiles(partition: string): void {
+  deleteFiles(partition, (name) => isOwnFile(name) && !isEvidenceOfLog(name));
+  deleteFiles(partition, isOwnFile);
+}
+
+/** If a file is a symbolic link, this removes the link and keeps its target. */
+function deleteFiles(directory: string, isDeleted: (name: string) => boolean): void {
+  for (const { name, isDirectory } of entriesOf(directory)) {
+    if (!isDirectory && isDeleted(name) && name !== META_PROPERTIES_FILE)
+      unlinkSync(join(directory, name));
   }
 }
 

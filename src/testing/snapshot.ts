@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import type { SnapshotPeriod } from '../base/data-age.ts';
 import { UserError } from '../base/user-error.ts';
 import type { KafkaConfig } from '../broker/core/config/kafka-config.ts';
+import { isLiveLogName } from '../broker/log/file-names.ts';
+import { isIgnoredLink } from '../broker/runtime/disk/broken-links.ts';
 import { withPendingChanges } from '../broker/runtime/disk/deferring-disk.ts';
 import { MemoryDisk } from '../broker/runtime/disk/memory-disk.ts';
 import { ReadOnlyDisk } from '../broker/runtime/disk/read-only-disk.ts';
@@ -152,7 +154,9 @@ export async function readSnapshot(directory: string): Promise<MemorySnapshot> {
 
 async function readBelow(disk: MemoryDisk, from: string, to: string): Promise<void> {
   disk.makeDirectory(to);
-  const entries = await readdir(from, { withFileTypes: true });
+  const entries = (await readdir(from, { withFileTypes: true })).filter(
+    (it) => !it.isSymbolicLink() || isLiveLogName(it.name) || !isIgnoredLink(join(from, it.name)),
+  );
   checkHasLog(
     from,
     entries.map(({ name }) => name),

@@ -105,3 +105,9 @@ it('--fresh follows only a link that the user has named', async () => {
   await fresh({ dataDir: at('to-cluster') });
   expect(emptied()).toEqual(LOG_DIRS.slice(2));
 });
+
+it("--fresh deletes nothing if a node's directory is a broken link, whose data may return", async () => {
+  link('absent', 'cluster/broker-3');
+  await expect(fresh({ dataDir: at('cluster') })).rejects.toThrow('broker-3 is a symbolic link');
+  expect(emptied()).toEqual([]);
+});

@@ -35,6 +35,8 @@ export type FileInfo = {
   readonly isDirectory: boolean;
   /** Whether a measured entry is a symbolic link to a directory. `isDirectory` is then false, so that no walk follows it. */
   readonly linksToDirectory?: true;
+  /** Whether a measured entry is a broken symbolic link. `list` throws instead if a broker needs a file of that name. */
+  readonly isBrokenLink?: true;
   readonly sizeBytes: number;
   /** Wall-clock modification time of a file. -1 for a directory, or if the disk does not track times. */
   readonly modifiedAtMs: number;

@@ -82,8 +82,21 @@ export function isPartitionFile(name: string): boolean {
   return (
     NUMBERED_FILE.test(name) ||
     NAMED_FILES.has(name.endsWith('.tmp') ? name.slice(0, -'.tmp'.length) : name) ||
-    PENDING_FILE.test(name)
+    isPendingFile(name)
   );
+}
+
+export function isPendingFile(name: string): boolean {
+  return PENDING_FILE.test(name);
+}
+
+/**
+ * Returns whether a file of this name shows that its folder is a log. A user may also choose a name such as `1042.pending`
+ * or `needs-copy`, and a broker writes those only after `partition.metadata`.
+ */
+export function isEvidenceOfLog(name: string): boolean {
+  const base = name.replace(/\.tmp$/, '');
+  return NUMBERED_FILE.test(name) || base === PARTITION_METADATA_FILE || base === LEADER_EPOCH_FILE;
 }
 
 export type DirectoryKind = 'log' | 'delete' | 'stray' | 'future';
@@ -121,6 +134,12 @@ export function parseLogDirectoryName(name: string): LogDirectoryName | null {
   const [, topic, partition, kind = 'log'] = MARKED.exec(name) ?? PLAIN.exec(name) ?? [];
   if (topic === undefined) return null;
   return { topic, partition: Number(partition), kind: kind as DirectoryKind };
+}
+
+/** Returns whether a log that startup loads can have a directory of this name. An editor's `.#report-2024` is none. */
+export function isLiveLogName(name: string): boolean {
+  const kind = parseLogDirectoryName(name)?.kind;
+  return (kind === 'log' || kind === 'future') && /^[\w.-]+$/.test(name);
 }
 
 /**

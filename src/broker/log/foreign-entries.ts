@@ -7,7 +7,12 @@
  */
 import { CLUSTER_METADATA_TOPIC_NAME } from '../../base/internal-topics.ts';
 import { type Disk, type FileInfo, isDiskError } from './disk.ts';
-import { isPartitionFile, LOG_SUFFIX } from './file-names.ts';
+import {
+  isEvidenceOfLog,
+  isPartitionFile,
+  LOG_SUFFIX,
+  parseLogDirectoryName,
+} from './file-names.ts';
 import type { LogDirectory } from './log-directory.ts';
 
 /** No event tells the broker that a user has moved a folder, so it looks again at this interval. */
@@ -32,7 +37,11 @@ export function isDesktopFile({ name, isDirectory }: Entry): boolean {
  * neither is an empty volume, which has only `lost+found`. The name of the metadata log is reserved.
  */
 export function isForeignFolder(name: string, entries: readonly Entry[]): boolean {
-  if (name === `${CLUSTER_METADATA_TOPIC_NAME}-0` || entries.some(isBrokerEntry)) return false;
+  if (name === `${CLUSTER_METADATA_TOPIC_NAME}-0`) return false;
+  // An interrupted deletion can leave any file of a log. A stray directory may be a user's, which an earlier release renamed.
+  const kind = parseLogDirectoryName(name)?.kind;
+  const isEvidence = kind === 'delete' || kind === 'future' ? isPartitionFile : isEvidenceOfLog;
+  if (entries.some((it) => !it.isDirectory && isEvidence(it.name))) return false;
   return entries.some((it) => it.name !== 'lost+found');
 }
 
@@ -56,6 +65,16 @@ export function describeForeignEntry(
     // The disk may have failed. Creating the log will then take its directory offline.
     return null;
   }
+}
+
+/** Returns the I/O error for a broken link that stands for a broker's data. */
+export function brokenLinkError(path: string): Error {
+  const message = `${path} is a broken symbolic link: mount or restore its target, or remove the link if that data is lost`;
+  return Object.assign(new Error(message), { code: 'ENOLINK' });
+}
+
+export function isBrokenLinkError(error: unknown): error is Error {
+  return (error as { code?: string }).code === 'ENOLINK';
 }
 
 /** Returns whether a folder has a segment with records. Throws on an I/O error. */

@@ -45,6 +45,10 @@ export function setAsidePath(origin: SetAsideOrigin, offset: number | '*'): stri
   return `${logDirectory.path}/${first}.${name}.${topicId}.${atMs}.${kind}.log`;
 }
 
+export function isSetAsideName(name: string): boolean {
+  return NAME.test(name);
+}
+
 /** Returns null for any other entry of a log directory. */
 export function parseSetAsideFile(
   logDirectory: LogDirectory,

@@ -150,8 +150,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
     const ports = { server, tls, saslWorker, logger, wake };
     this.dynamicListeners = new DynamicListeners(options.config, ports);
     const isInMemory = options.config.boolean('odradek.memory');
-    const isDiskOwn = isInMemory && options.memoryDisk === undefined;
-    this.leavesNothing = isDiskOwn && options.config.isAlone;
+    this.leavesNothing = isInMemory && options.memoryDisk === undefined && options.config.isAlone;
     if (isInMemory) {
       this.disk = options.memoryDisk ?? new MemoryDisk();
       this.disk.handOver(wake, memoryDiskLimit(options.config, options.sharedLimit));
@@ -159,6 +158,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
       this.disk.faults = options.diskFaults ?? null;
     } else {
       this.fileDisk = new FileDisk(wake);
+      this.fileDisk.logger = logger;
       this.fileDisk.writeLane = newWriteLane(this.summarizer);
       const roots = allLogDirs(options.config);
       this.disk = new DeferringDisk(this.fileDisk, { roots, nowMs, logger: options.logger });

@@ -4,7 +4,12 @@
  */
 import { parseOffsets } from '../log/checkpoints.ts';
 import type { Disk } from '../log/disk.ts';
-import { parseLogDirectoryName, RECOVERY_POINT_FILE, TOPIC_ID_FILE } from '../log/file-names.ts';
+import {
+  isLiveLogName,
+  parseLogDirectoryName,
+  RECOVERY_POINT_FILE,
+  TOPIC_ID_FILE,
+} from '../log/file-names.ts';
 import { hasRecords } from '../log/foreign-entries.ts';
 import { FLUSHED_OFFSET_FILE, readFlushedEnd } from './flushed-offset.ts';
 import { QUORUM_STATE_FILE } from './quorum-state.ts';
@@ -58,9 +63,11 @@ export function isMetadataRemoved(disk: Disk, logDir: string): boolean {
 /** A directory without any log may be the mount point of an absent volume. */
 function mayHaveRecords(disk: Disk, logDir: string): boolean {
   const hasLogName = (name: string): boolean => parseLogDirectoryName(name) !== null;
-  const logs = disk
-    .list(logDir, hasLogName)
-    .filter((it) => (it.isDirectory || it.linksToDirectory) && hasLogName(it.name));
+  const entries = disk.list(logDir, hasLogName);
+  if (entries.some((it) => it.isBrokenLink && isLiveLogName(it.name))) return true;
+  const logs = entries.filter(
+    (it) => (it.isDirectory || it.linksToDirectory) && hasLogName(it.name),
+  );
   return logs.length === 0 || logs.some(({ name }) => hasRecords(disk, `${logDir}/${name}`));
 }
 

@@ -346,7 +346,9 @@ function verify(
   if (short !== null) throw new StorageError(`${metadataLogDir}/${short.path} ${short.problem}`);
   const metadataPartition = `${metadataLogDir}/${METADATA_PARTITION_DIRECTORY}`;
   if (found.size === 0 && disk.exists(metadataPartition)) {
-    const hasLog = disk.list(metadataPartition).some((file) => file.name.endsWith('.log'));
+    const hasLog = disk
+      .list(metadataPartition)
+      .some((file) => file.name.endsWith('.log') && !file.isBrokenLink);
     if (hasLog) {
       throw new StorageError(
         `${metadataPartition} has a log, but ${metadataLogDir}/${META_PROPERTIES_FILE} is missing. ${LOST_IDS}`,

@@ -118,7 +118,7 @@ export function composeDataDirs(options: OptionValues): string[] {
   const dataDir = dataDirOf(options, project);
   const dataDirs = dataDir === undefined ? [] : brokerDataDirs(dataDir, project);
   const link = unnamedLinkOf(options, project);
-  if (link !== null && findLogDirs(dataDirs).length > 0) throw linkNotFollowed(link);
+  if (link !== null && findLogDirs(dataDirs).length > 0) throw linkNotFollowed(link, dataDir);
   return dataDirs;
 }
 

@@ -25,6 +25,7 @@ import {
   ABORTED_ENTRY_BYTES,
   TransactionIndex,
 } from '../../broker/log/segments/transaction-index.ts';
+import { isIgnoredLink } from '../../broker/runtime/disk/broken-links.ts';
 import { compressionNames } from '../../protocol/compression/compression.ts';
 import {
   type DecodedBatch,
@@ -88,7 +89,9 @@ function expandPath(path: string): string[] {
   }
   const nodes = nestedNodeDirectories(path).filter((node) => existsSync(node));
   if (nodes.length > 0) return nodes.flatMap(expandPath);
-  const names = readdirSync(path).filter((name) => KNOWN_FILE.test(name));
+  const names = readdirSync(path).filter(
+    (name) => KNOWN_FILE.test(name) && !isIgnoredLink(join(path, name)),
+  );
   if (names.length === 0) printNote(`warning: ${path} has no file that dump-log can read`);
   return names.sort().map((name) => join(path, name));
 }

@@ -12,7 +12,7 @@ import {
 import { META_PROPERTIES_FILE } from '../../broker/storage/meta-properties.ts';
 import { describeIncompleteSnapshot } from '../../broker/storage/saved-snapshot.ts';
 import { isLink } from '../../platform/files/symbolic-links.ts';
-import { type OutputOptions, printJson } from '../output.ts';
+import { type OutputOptions, printJson, printNote } from '../output.ts';
 import { Progress } from '../progress.ts';
 import { nestedNodeDirectories } from './node-directories.ts';
 import { printReport } from './verify-report.ts';
@@ -42,7 +42,7 @@ export async function verifyDirectories(
   try {
     for (const [i, { directory, problems, drops }] of results.entries()) {
       if (!options.execute || problems.every(({ problem }) => problem === NO_NODE)) continue;
-      await repairDirectory(directory);
+      await repairDirectory(directory, (it) => printNote(`warning: ${it}`));
       results[i] = { ...verifyWithProgress(directory), dropped: drops };
     }
   } finally {

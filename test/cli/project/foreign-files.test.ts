@@ -387,6 +387,26 @@ const DELETION: Row[] = [
     },
     act: thenStop(() => fails('restart --fresh --yes', NOT_FOLLOWED)),
   },
+  ...[
+    [FRESH, DATA, DATA],
+    [`${FRESH} --brokers 2`, `${DATA}/broker-1`, DATA],
+    [FRESH_STACK, `${STACK}/kafka`, STACKS],
+    [FRESH_STACK, `${STACK}/kafka`, STACK],
+  ].map(([line = '', directory = '', linked = '']) => ({
+    name: `${line}, with the option that it advises if ${linked} is a link`,
+    arrange: async () => {
+      await composeFile();
+      storedData(directory);
+      moveAndLink(linked, join(tree.top, 'disk'));
+      tree.keep(linked);
+    },
+    act: async () => {
+      const { output } = await odradek(line);
+      expect(output).toContain('--data-dir');
+      await succeeds(`${line} ${/--data-dir \S+/.exec(output)![0]}`, 'deleted the data');
+      expect(fs.existsSync(`${directory}/${SEGMENT}`)).toBe(false);
+    },
+  })),
 ];
 
 /** The input, whether it comes from a terminal, and the error. Without an error, the data is deleted. */

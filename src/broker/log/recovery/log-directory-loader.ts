@@ -9,12 +9,14 @@ import {
   CLEAN_SHUTDOWN_FILE,
   CLEANER_OFFSET_FILE,
   HIGH_WATERMARK_FILE,
+  isLiveLogName,
   LOG_START_OFFSET_FILE,
   PARTITION_METADATA_FILE,
   parseLogDirectoryName,
   RECOVERY_POINT_FILE,
   TOPIC_ID_FILE,
 } from '../file-names.ts';
+import { brokenLinkError } from '../foreign-entries.ts';
 import { Log } from '../log.ts';
 import type { LogConfig } from '../log-config.ts';
 import type { LogDirectory } from '../log-directory.ts';
@@ -56,7 +58,7 @@ export function loadDirectory(
   const writer = findWriter(store.disk, root);
   const logs: Log[] = [];
   const futures: Log[] = [];
-  const found = findLogs(store, logDirectory);
+  const found = findLogs(store, logDirectory, checkpoints);
   const help = new ParallelRecovery(store, () => {
     return found.map(({ directory, key }) => {
       return { directory, recoveryPoint: checkpoints.recoveryPoints.get(key) ?? 0 };
@@ -184,12 +186,18 @@ type FoundLog = {
 };
 
 /** Lists the logs to load. Schedules the `-delete` directories that `deleted-logs.ts` has left, and skips `-stray` ones. */
-function findLogs(store: LogStore, logDirectory: LogDirectory): FoundLog[] {
+function findLogs(
+  store: LogStore,
+  logDirectory: LogDirectory,
+  checkpoints: Checkpoints,
+): FoundLog[] {
   const found: FoundLog[] = [];
   for (const entry of store.disk.list(logDirectory.path)) {
     const setAside = parseSetAsideFile(logDirectory, entry);
     if (setAside !== null) store.foundSetAside.push(setAside);
     const { name, isDirectory, linksToDirectory } = entry;
+    if (entry.isBrokenLink && isLiveLogName(name))
+      checkBrokenLink(store, logDirectory, name, checkpoints);
     const parsed = isDirectory || linksToDirectory ? parseLogDirectoryName(name) : null;
     if (parsed === null) continue;
     const directory = `${logDirectory.path}/${name}`;
@@ -205,6 +213,22 @@ function findLogs(store: LogStore, logDirectory: LogDirectory): FoundLog[] {
     }
   }
   return found;
+}
+
+/**
+ * Throws if a broken link stands for a checkpointed partition, whose offsets the next checkpoint would drop. Any other link
+ * may be a user's, and `describeForeignEntry` keeps a new log from taking its name.
+ */
+function checkBrokenLink(
+  { logger }: LogStore,
+  logDirectory: LogDirectory,
+  name: string,
+  checkpoints: Checkpoints,
+): void {
+  const { topic, partition } = parseLogDirectoryName(name)!;
+  const [path, key] = [`${logDirectory.path}/${name}`, `${topic}-${partition}`];
+  if (Object.values(checkpoints).some((it) => it.has(key))) throw brokenLinkError(path);
+  logger.warn(`Ignoring ${path}: it is a broken symbolic link.`);
 }
 
 /** Earlier releases marked a partition as stray if its `partition.metadata` had CRLF line endings or a byte order mark. */

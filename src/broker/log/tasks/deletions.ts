@@ -101,7 +101,7 @@ export class Deletions {
       if (files === null) continue;
       for (const file of files) {
         if (++this.stepCount >= STEPS_PER_TICK_MAX) yield 'slice';
-        if (!disk.exists(file.path)) continue;
+        if (!disk.exists(file.path) && !disk.isLink?.(file.path)) continue;
         if (file.sizeBytes <= SMALL_BYTES_MAX) disk.remove(file.path);
         else yield { kind: 'remove', path: file.path };
       }

@@ -26,8 +26,6 @@ import {
   readSync,
   renameSync,
   rmdirSync,
-  type Stats,
-  statSync,
   unlink,
   unlinkSync,
   writeSync,
@@ -35,6 +33,7 @@ import {
   writevSync,
 } from 'node:fs';
 import { dirname } from 'node:path';
+import type { BrokerLogger } from '../../../base/logger.ts';
 import { makeDirectories } from '../../../platform/files/make-directories.ts';
 import { isOpenRefused } from '../../../platform/files/sharing-violation.ts';
 import { isLink } from '../../../platform/files/symbolic-links.ts';
@@ -44,8 +43,9 @@ import type { Disk, DiskCompletion, FileHandle, FileInfo } from '../../log/disk.
 import { reservedFiles } from '../../log/file-pool.ts';
 import { type DescriptorBudget, processDescriptors } from '../descriptor-budget.ts';
 import { startBatchCheckThreads } from './batch-check-threads.ts';
+import { checkMissingFile, measureEntry, refuseBrokenLink } from './broken-links.ts';
 import { diskSpace } from './disk-space.ts';
-import { openOwnFile } from './linked-files.ts';
+import { fileDescriptorOf, LinkedFiles } from './linked-files.ts';
 import { ReadLatencyTracker } from './read-latency-tracker.ts';
 import type { WriteLane } from './write-lane.ts';
 
@@ -80,6 +80,9 @@ export class FileDisk implements Disk {
   closeOne: () => boolean;
   /** Set by a running broker. Offline tools have no event loop to relieve. */
   writeLane: WriteLane | null = null;
+  /** Reports each symbolic link that a copy replaces. */
+  logger: Pick<BrokerLogger, 'warn'> | null = null;
+  private readonly links: LinkedFiles = new LinkedFiles(this, (it) => this.logger?.warn(it));
   private readonly wake: () => void;
   private readonly nowMs: () => number;
   private completions: DiskCompletion[];
@@ -137,13 +140,14 @@ export class FileDisk implements Disk {
       });
     }
     this.dropSpareFiles();
+    for (const file of [...this.openFiles]) this.links.onClosed(file);
     for (const file of [...this.openFiles]) this.close(file);
   }
 
   open(path: string, create: boolean): FileHandle {
     this.keepBudget();
     const flags = create ? OPEN_OR_CREATE : OPEN_READ_WRITE;
-    const file = this.openNow(() => openOwnFile(path, flags), true);
+    const file = this.openNow(() => this.links.open(path, flags), true);
     this.openFiles.add(file);
     this.budget.usedCount++;
     this.keepSpares();
@@ -153,19 +157,21 @@ export class FileDisk implements Disk {
   close(file: FileHandle): void {
     if (this.openFiles.delete(file)) this.budget.usedCount--;
     this.deviceByFile.delete(file);
+    this.links.onClosed(file);
     this.closeNow(file);
   }
 
   sizeBytes(file: FileHandle): number {
-    return fstatSync(file).size;
+    return fstatSync(fileDescriptorOf(file)).size;
   }
 
   write(
-    file: FileHandle,
+    handle: FileHandle,
     positionBytes: number,
     buffers: readonly Uint8Array[],
     writeId: number,
   ): boolean {
+    const file = this.links.writable(handle);
     const device = this.deviceOf(file);
     if (device.isSlow) {
       this.requestWrite(file, positionBytes, buffers, writeId, device, null);
@@ -187,14 +193,16 @@ export class FileDisk implements Disk {
     return true;
   }
 
-  writeSync(file: FileHandle, positionBytes: number, buffer: Uint8Array): void {
+  writeSync(handle: FileHandle, positionBytes: number, buffer: Uint8Array): void {
+    const file = this.links.writable(handle);
     let done = 0;
     while (done < buffer.length) {
       done += writeSync(file, buffer, done, buffer.length - done, positionBytes + done);
     }
   }
 
-  readSync(file: FileHandle, positionBytes: number, target: Uint8Array): number {
+  readSync(handle: FileHandle, positionBytes: number, target: Uint8Array): number {
+    const file = fileDescriptorOf(handle);
     let done = 0;
     while (done < target.length) {
       const read = readSync(file, target, done, target.length - done, positionBytes + done);
@@ -205,7 +213,7 @@ export class FileDisk implements Disk {
   }
 
   tryRead(file: FileHandle, positionBytes: number, target: Uint8Array): number | null {
-    const { reads } = this.deviceOf(file);
+    const { reads } = this.deviceOf(fileDescriptorOf(file));
     if (!reads.isFast) return null;
     const startMs = this.nowMs();
     const sizeBytes = this.readSync(file, positionBytes, target);
@@ -213,7 +221,8 @@ export class FileDisk implements Disk {
     return sizeBytes;
   }
 
-  requestRead(file: FileHandle, positionBytes: number, target: Uint8Array, readId: number): void {
+  requestRead(handle: FileHandle, positionBytes: number, target: Uint8Array, readId: number): void {
+    const file = fileDescriptorOf(handle);
     this.pendingIoCount++;
     const { reads } = this.deviceOf(file);
     const more = (done: number): void => {
@@ -231,7 +240,9 @@ export class FileDisk implements Disk {
 
   requestFlush(file: FileHandle, flushId: number): void {
     this.pendingIoCount++;
-    fdatasync(file, (error) => this.complete({ kind: 'flushed', flushId, error }));
+    const done = (error: Error | null): void => this.complete({ kind: 'flushed', flushId, error });
+    if (this.links.isReadOnly(file)) done(null);
+    else fdatasync(fileDescriptorOf(file), done);
   }
 
   requestFlushDirectory(path: string, flushId: number): void {
@@ -250,7 +261,7 @@ export class FileDisk implements Disk {
   }
 
   flushSync(file: FileHandle): void {
-    fdatasyncSync(file);
+    if (!this.links.isReadOnly(file)) fdatasyncSync(fileDescriptorOf(file));
   }
 
   flushDirectorySync(path: string): void {
@@ -264,7 +275,8 @@ export class FileDisk implements Disk {
   }
 
   truncate(file: FileHandle, sizeBytes: number): void {
-    ftruncateSync(file, sizeBytes);
+    if (this.links.isReadOnly(file) && sizeBytes === this.sizeBytes(file)) return;
+    ftruncateSync(this.links.writable(file, sizeBytes), sizeBytes);
   }
 
   /** Returns whether the directory is case-insensitive, by looking up `.lock` or `meta.properties` in upper case. */
@@ -282,6 +294,7 @@ export class FileDisk implements Disk {
   }
 
   makeDirectory(path: string): void {
+    refuseBrokenLink(path);
     makeDirectories(path);
   }
 
@@ -293,16 +306,13 @@ export class FileDisk implements Disk {
       if (isDirectory || !measured(name)) {
         return { name, isDirectory, sizeBytes: 0, modifiedAtMs: -1 };
       }
-      const stats = statUnlessRemoved(`${path}/${name}`);
-      if (stats === null) return [];
-      if (stats.isDirectory())
-        return { name, isDirectory, linksToDirectory: true, sizeBytes: 0, modifiedAtMs: -1 };
-      return { name, isDirectory, sizeBytes: stats.size, modifiedAtMs: Math.floor(stats.mtimeMs) };
+      return measureEntry(path, name) ?? [];
     });
   }
 
   rename(from: string, to: string): void {
     renameSync(from, to);
+    this.links.onRenamed(from, to);
   }
 
   remove(path: string): void {
@@ -326,6 +336,7 @@ export class FileDisk implements Disk {
     try {
       return this.withBriefFile(() => readFileSync(path), true);
     } catch (error) {
+      checkMissingFile(path);
       if ((error as { code?: string }).code === 'ENOENT') return null;
       throw error;
     }
@@ -333,7 +344,7 @@ export class FileDisk implements Disk {
 
   writeFileAtomic(path: string, content: Uint8Array, durable: boolean): void {
     const temporary = `${path}.tmp`;
-    const file = this.openNow(() => openOwnFile(temporary, OPEN_EMPTY));
+    const file = this.openNow(() => this.links.open(temporary, OPEN_EMPTY));
     try {
       this.writeSync(file, 0, content);
       if (durable) fsyncSync(file);
@@ -510,16 +521,6 @@ export class FileDisk implements Disk {
 
 function sleepSync(durationMs: number): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, durationMs);
-}
-
-/** Returns a file's stats, or null for a removed file that Windows still lists because a handle to it is open. */
-function statUnlessRemoved(path: string): Stats | null {
-  try {
-    return statSync(path);
-  } catch (error) {
-    if (process.platform === 'win32' && (error as { code?: string }).code === 'EPERM') return null;
-    throw error;
-  }
 }
 
 /** Returns the buffers that remain after a partial write of `writtenBytes`. */

@@ -4,6 +4,7 @@
  */
 import { closeSync, existsSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
 import type { Disk, DiskCompletion, FileHandle, FileInfo } from '../../log/disk.ts';
+import { checkMissingFile, isIgnoredLink, measureEntry } from './broken-links.ts';
 import { nameOf, notFound } from './disk-paths.ts';
 
 /** A file as the dry run sees it: a real file, possibly truncated, or content in memory. */
@@ -122,14 +123,12 @@ export class ReadOnlyDisk implements Disk {
       const whole = `${path}/${entry.name}`;
       if (this.files.has(whole)) continue;
       const isDirectory = entry.isDirectory();
-      if (!measured(entry.name)) {
+      if (isDirectory || !measured(entry.name)) {
         infos.push({ name: entry.name, isDirectory, sizeBytes: 0, modifiedAtMs: -1 });
         continue;
       }
-      const stats = statSync(whole);
-      const sizeBytes = isDirectory ? 0 : stats.size;
-      const info = { name: entry.name, isDirectory, sizeBytes, modifiedAtMs: stats.mtimeMs };
-      infos.push(stats.isDirectory() && !isDirectory ? { ...info, linksToDirectory: true } : info);
+      const info = measureEntry(path, entry.name);
+      if (info !== null) infos.push(info);
     }
     for (const [other, file] of this.files) {
       if (file === null || other.slice(0, other.lastIndexOf('/')) !== path) continue;
@@ -148,7 +147,7 @@ export class ReadOnlyDisk implements Disk {
   }
 
   remove(path: string): void {
-    if (this.find(path) === null) throw notFound(path);
+    if (this.find(path) === null && !isIgnoredLink(path)) throw notFound(path);
     this.files.set(path, null);
     this.changes.push(`remove ${path}`);
   }
@@ -162,7 +161,10 @@ export class ReadOnlyDisk implements Disk {
   }
 
   readFile(path: string): Buffer | null {
-    if (this.find(path) === null) return null;
+    if (this.find(path) === null) {
+      checkMissingFile(path);
+      return null;
+    }
     const handle = this.open(path, false);
     try {
       const content = Buffer.alloc(this.sizeBytes(handle));

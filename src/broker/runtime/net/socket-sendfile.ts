@@ -10,6 +10,7 @@ import type { Chunk, RangeFile } from '../../../protocol/file-range.ts';
 import type { Disk } from '../../log/disk.ts';
 import type { Sendfile } from '../../log/sendfile.ts';
 import { processDescriptors } from '../descriptor-budget.ts';
+import { fileDescriptorOf } from '../disk/linked-files.ts';
 import { ReadLatencyTracker } from '../disk/read-latency-tracker.ts';
 import type { LinuxCalls } from './linux-calls.ts';
 import { descriptorOf, isEncrypted, type RangeSender } from './send-queue.ts';
@@ -100,7 +101,8 @@ export class SocketSendfile implements Sendfile, RangeSender {
     sizeBytes: number,
     mayEstimate = true,
   ): boolean | null {
-    const isCached = this.calls?.isCached(handle, positionBytes, sizeBytes) ?? null;
+    const isCached =
+      this.calls?.isCached(fileDescriptorOf(handle), positionBytes, sizeBytes) ?? null;
     if (isCached !== null || !mayEstimate || this.latency.isFast) return isCached;
     this.latency.onReadInPool();
     return false;
@@ -125,7 +127,12 @@ export class SocketSendfile implements Sendfile, RangeSender {
 
   transfer(socket: number, file: RangeFile, positionBytes: number, sizeBytes: number): number {
     const startMs = nowMs();
-    const result = this.calls!.sendfile(socket, file.handle, positionBytes, sizeBytes);
+    const result = this.calls!.sendfile(
+      socket,
+      fileDescriptorOf(file.handle),
+      positionBytes,
+      sizeBytes,
+    );
     if (result >= 0) {
       this.latency.onReadInLoop((nowMs() - startMs) / Math.max(1, result / TIMED_BYTES));
       this.sentBytes += result;

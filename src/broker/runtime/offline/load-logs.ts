@@ -6,6 +6,7 @@ import { ConfigResourceType } from '../../../protocol/config/resource-type.ts';
 import { ProtocolError } from '../../../protocol/protocol-error.ts';
 import type { MetadataRecord } from '../../core/metadata/metadata-record.ts';
 import type { Disk } from '../../log/disk.ts';
+import { isBrokenLinkError } from '../../log/foreign-entries.ts';
 import type { Log } from '../../log/log.ts';
 import { unknownLogConfig } from '../../log/log-config.ts';
 import { LogManager } from '../../log/manager/log-manager.ts';
@@ -60,7 +61,10 @@ function readTopicKinds(log: Log, logger: BrokerLogger): TopicKinds {
     see(snapshot?.records ?? []);
     for (const { records } of readMetadataLogSync(log, snapshot?.endOffset ?? 0)) see(records);
   } catch (error) {
-    if (!(error instanceof StorageError || error instanceof ProtocolError)) throw error;
+    if (
+      !(error instanceof StorageError || error instanceof ProtocolError || isBrokenLinkError(error))
+    )
+      throw error;
     logger.warn(`cannot read the metadata: ${error.message}`);
     return { compacted, tiered: null };
   }

@@ -46,12 +46,17 @@ export function dropsOf(
   return drops.filter(({ startOffset, endOffset }) => startOffset < endOffset);
 }
 
-export async function repairDirectory(directory: string): Promise<void> {
+export async function repairDirectory(
+  directory: string,
+  warn: (message: string) => void,
+): Promise<void> {
   const locks = await lockDirectories([directory]);
   // A repair removes records, so the next startup must not conclude that a killed broker has lost nothing.
   locks.note = '';
   try {
-    repairFiles(withPendingChanges(new FileDisk(() => {}), [directory]), directory);
+    const disk = new FileDisk(() => {});
+    disk.logger = { warn };
+    repairFiles(withPendingChanges(disk, [directory]), directory);
   } finally {
     locks.release();
   }

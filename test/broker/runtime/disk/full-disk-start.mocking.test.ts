@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { REMOVAL_DIGITS } from '../../../../src/broker/log/file-names.ts';
+import { FileDisk } from '../../../../src/broker/runtime/disk/file-disk.ts';
 import { startBroker } from '../../../../src/index.ts';
 import { lockDirectories } from '../../../../src/platform/files/directory-lock.ts';
 import {
@@ -80,4 +81,20 @@ it("a local cluster frees every broker's deleted topics before the first broker 
   expect(fs.existsSync(deleted)).toBe(true);
   makeClusterDirectories(directories.dataDirs);
   expect(fs.existsSync(deleted)).toBe(false);
+});
+
+it('a linked segment that a full disk cannot take back keeps its link, and leaves no partial copy', () => {
+  const root = fs.mkdtempSync(join(tmpdir(), 'odradek-full-'));
+  onTestFinished(() => fs.rmSync(root, { recursive: true }));
+  const link = join(root, '00000000000000000000.log');
+  hog.path = join(root, 'moved');
+  fs.writeFileSync(hog.path, 'abc');
+  fs.symlinkSync(hog.path, link, 'file');
+  const disk = new FileDisk(() => {});
+  const file = disk.open(link, true);
+  expect(() => disk.writeSync(file, 3, Buffer.of(1))).toThrow(
+    expect.objectContaining({ code: 'ENOSPC', message: expect.stringContaining(link) }),
+  );
+  disk.close(file);
+  expect([fs.readlinkSync(link), fs.readdirSync(root).length]).toEqual([hog.path, 2]);
 });

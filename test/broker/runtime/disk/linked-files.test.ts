@@ -1,0 +1,106 @@
+/** A file that was moved elsewhere is read through its symbolic link, and copied back only to be changed. */
+import * as fs from 'node:fs';
+import { beforeEach, expect, it } from 'vitest';
+import { FileDisk } from '../../../../src/broker/runtime/disk/file-disk.ts';
+import type { LinuxCalls } from '../../../../src/broker/runtime/net/linux-calls.ts';
+import { SocketSendfile } from '../../../../src/broker/runtime/net/socket-sendfile.ts';
+import { isLink } from '../../../../src/platform/files/symbolic-links.ts';
+import { waitUntil } from '../../../support/progress.ts';
+import { temporaryDirectory } from '../../../support/temporary-directory.js';
+import { CapturingLogger } from '../../log/store.ts';
+
+const SEGMENT = '00000000000000000000.log';
+const MORE = Buffer.from('de');
+
+let root: string;
+let link: string;
+let target: string;
+let disk: FileDisk;
+let logger: CapturingLogger;
+
+beforeEach(() => {
+  root = temporaryDirectory();
+  [link, target] = [`${root}/t-0/${SEGMENT}`, `${root}/moved`];
+  fs.mkdirSync(`${root}/t-0`);
+  fs.writeFileSync(target, 'abc');
+  fs.symlinkSync(target, link, 'file');
+  disk = new FileDisk(() => {});
+  logger = new CapturingLogger();
+  disk.logger = logger;
+  return () => disk.abandon();
+});
+
+const textOf = (path: string): string => fs.readFileSync(path, 'utf8');
+
+async function read(file: number): Promise<string> {
+  const [now, later] = [Buffer.alloc(disk.sizeBytes(file)), Buffer.alloc(disk.sizeBytes(file))];
+  disk.readSync(file, 0, now);
+  disk.requestRead(file, 0, later, 1);
+  await waitUntil(() => disk.takeCompletions()[0]);
+  expect(later).toEqual(now);
+  return String(now);
+}
+
+it('reading and flushing a linked file keep the link, and log nothing', async () => {
+  const file = disk.open(link, true);
+  expect(await read(file)).toBe('abc');
+  disk.flushSync(file);
+  disk.requestFlush(file, 2);
+  expect(await waitUntil(() => disk.takeCompletions()[0])).toMatchObject({ error: null });
+  disk.truncate(file, 3);
+  expect([isLink(link), logger.lines]).toEqual([true, []]);
+});
+
+it.each<[string, (file: number) => unknown, string, number]>([
+  ['write', (file) => disk.write(file, 3, [MORE], 1), 'abcde', 3],
+  ['writeSync', (file) => disk.writeSync(file, 3, MORE), 'abcde', 3],
+  ['truncate', (file) => disk.truncate(file, 1), 'a', 1],
+])('%s replaces a link with a copy, which every handle sees', async (_, change, text, bytes) => {
+  const [writer, reader] = [disk.open(link, true), disk.open(link, false)];
+  change(writer);
+  disk.close(writer);
+  expect([await read(reader), textOf(link), textOf(target)]).toEqual([text, text, 'abc']);
+  expect(logger.lines).toEqual([expect.stringContaining(`${link} with a copy of ${bytes} bytes`)]);
+});
+
+it('sendfile reads the copy that has replaced a link', () => {
+  const handle = disk.open(link, true);
+  expect(isLink(link)).toBe(true);
+  disk.writeSync(handle, 3, MORE);
+  const sent = Buffer.alloc(5);
+  const sendfile: LinuxCalls['sendfile'] = (_, file, at, size) =>
+    fs.readSync(file, sent, 0, size, at);
+  const load = (): LinuxCalls => ({ sendfile }) as LinuxCalls;
+  const sender = new SocketSendfile(new Map(), logger, load, () => 0);
+  sender.prepare(Infinity);
+  sender.transfer(-1, { handle }, 0, 5);
+  expect(String(sent)).toBe('abcde');
+});
+
+it('the copy replaces a link that was renamed, with its directory, while it was open', () => {
+  const file = disk.open(link, true);
+  disk.rename(link, `${link}.swap`);
+  disk.rename(`${root}/t-0`, `${root}/u-0`);
+  const renamed = `${root}/u-0/${SEGMENT}.swap`;
+  expect(isLink(renamed)).toBe(true);
+  disk.writeSync(file, 3, MORE);
+  expect([textOf(renamed), textOf(target)]).toEqual(['abcde', 'abc']);
+});
+
+it('a write to a removed link leaves the file that has taken its name', async () => {
+  const file = disk.open(link, true);
+  expect(isLink(link)).toBe(true);
+  disk.writeFileAtomic(link, Buffer.from('new'), false);
+  disk.writeSync(file, 3, MORE);
+  expect([await read(file), textOf(link), textOf(target)]).toEqual(['abcde', 'new', 'abc']);
+  expect(fs.readdirSync(`${root}/t-0`)).toEqual([SEGMENT]);
+});
+
+it('a segment or an index whose link breaks is an error, and not an empty file', () => {
+  const index = link.replace(/log$/, 'txnindex');
+  fs.symlinkSync(target, index, 'file');
+  fs.rmSync(target);
+  expect(() => disk.open(link, true)).toThrow(`${link} is a broken symbolic link`);
+  expect(() => disk.readFile(index)).toThrow(`${index} is a broken symbolic link`);
+  expect([isLink(link), fs.existsSync(target)]).toEqual([true, false]);
+});
