@@ -1,11 +1,49 @@
-/** The JAAS file and the key stores that bitnami/kafka finds by their paths. Explicit configs take precedence. */
+/**
+ * The files that bitnami/kafka reads: the values of variables, and the JAAS file and the key stores, which it finds by
+ * their paths. Explicit configs take precedence over those two.
+ */
+import { UserError } from '../../base/user-error.ts';
 import type { Environment } from '../../platform/config/config-sources.ts';
 import { JAAS_FILE_PROPERTY } from '../../platform/config/java-options.ts';
-import type { ContainerFiles } from './container-files.ts';
+import { NeedsDockerError } from '../errors.ts';
+import type { ContainerFiles, Warn } from './container-files.ts';
 
 export const BITNAMI_TLS_VARIABLE: RegExp =
   /^KAFKA_(?:CERTIFICATE_PASSWORD|TLS_(?:TYPE|TRUSTSTORE_FILE|(?:\w+_)?CLIENT_AUTH))$/;
 const DIRECTORIES: readonly string[] = ['/bitnami/kafka/config', '/opt/bitnami/kafka/config'];
+
+/** The names in `kafka_env_vars` of the image's `kafka-env.sh`, in its releases 3 and 4, without `KAFKA_`. */
+const READ_FROM_FILES: readonly string[] = [
+  'CLIENT_(?:USERS|PASSWORDS|LISTENER_NAME)|(?:INTER_BROKER|CONTROLLER)_(?:USER|PASSWORD)',
+  'CERTIFICATE_PASSWORD|TLS_(?:TYPE|TRUSTSTORE_FILE|CLIENT_AUTH)',
+  '(?:HEAP_)?OPTS|(?:KRAFT_)?CLUSTER_ID|ENABLE_KRAFT|INITIAL_CONTROLLERS|SKIP_KRAFT_STORAGE_INIT|MOUNTED_CONF_DIR',
+  'CFG_(?:(?:ADVERTISED_)?LISTENERS|ZOOKEEPER_CONNECT|AUTO_CREATE_TOPICS_ENABLE|MAX_(?:REQUEST_SIZE|PARTITION_FETCH_BYTES))',
+  'CFG_SASL_(?:ENABLED_MECHANISMS|MECHANISM_INTER_BROKER_PROTOCOL)',
+];
+/** Matches `NAME_FILE`, and captures `NAME`. It omits ZooKeeper's credentials, which have no effect. */
+export const BITNAMI_FILE_VARIABLE: RegExp = new RegExp(
+  `^(ALLOW_PLAINTEXT_LISTENER|KAFKA_(?:${READ_FROM_FILES.join('|')}))_FILE$`,
+);
+
+/** Overrides each `NAME` with the content of `NAME_FILE`. Like the image, it skips an unreadable file with a warning. */
+export function withBitnamiFileVariables(
+  variables: Environment,
+  files: ContainerFiles,
+  warn: Warn,
+): Environment {
+  const result = { ...variables };
+  for (const [variable, path] of Object.entries(variables)) {
+    const name = BITNAMI_FILE_VARIABLE.exec(variable)?.[1];
+    if (name === undefined || !path) continue;
+    try {
+      result[name] = files.readText(path).replace(/\n+$/, '');
+    } catch (error) {
+      if (!(error instanceof UserError) || error instanceof NeedsDockerError) throw error;
+      warn(`${variable} is ignored: ${error.message}`);
+    }
+  }
+  return result;
+}
 
 /** Adds `kafka_jaas.conf` to `KAFKA_OPTS`, unless the variables define the users. Java takes the last such option. */
 export function withBitnamiJaasFile(variables: Environment, files: ContainerFiles): Environment {

@@ -4,6 +4,7 @@ import { jaasKeyOf } from '../../broker/core/config/listener-config.ts';
 import type { Environment } from '../../platform/config/config-sources.ts';
 import { jaasConfigText } from '../../protocol/sasl/jaas.ts';
 import { PLAIN_MODULE, SCRAM_MODULE } from '../../protocol/sasl/login-modules.ts';
+import { BITNAMI_FILE_VARIABLE } from './bitnami-files.ts';
 import type { Warn } from './container-files.ts';
 import { entriesOf, listenerNameOf, protocolsOf } from './container-listeners.ts';
 import { interBrokerName } from './zookeeper-cluster.ts';
@@ -67,8 +68,13 @@ function usersOf(kind: string, variables: Environment): User[] {
   });
   if (names.length === 0) return [];
   if (names.length !== passwords.length) {
+    const ofFile = `${ofPasswords}_FILE`;
+    const rule =
+      variables[ofFile] && BITNAMI_FILE_VARIABLE.test(ofFile)
+        ? `${ofFile} must name a readable file with`
+        : `${ofPasswords} must have`;
     throw new UserError(
-      `${ofPasswords} must have one password for each user in ${ofNames}: expected ${names.length}, found ${passwords.length}`,
+      `${rule} one password for each user in ${ofNames}: expected ${names.length}, found ${passwords.length}`,
     );
   }
   return names.map((name, at) => [name, passwords[at]!]);

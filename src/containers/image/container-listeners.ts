@@ -45,6 +45,37 @@ export function completeListeners(properties: Map<string, string>, defaultHost: 
 }
 
 /**
+ * Returns what clients on the host need if the broker has one listener, and advertises the container's host name only by
+ * default. `properties` are those before `completeListeners`, and `variable` sets `advertised.listeners`.
+ */
+export function findHostClientAdvice(
+  properties: ReadonlyMap<string, string>,
+  hostName: string,
+  variable: string = 'KAFKA_ADVERTISED_LISTENERS',
+): string | null {
+  const controllers = entriesOf(properties.get('controller.listener.names') ?? 'CONTROLLER');
+  const [listener, other] = entriesOf(
+    properties.get('advertised.listeners') ??
+      properties.get('listeners') ??
+      `PLAINTEXT://:${DEFAULT_PORT}`,
+  ).filter((it) => !controllers.includes(listenerNameOf(it)));
+  const isBroker = properties.get('process.roles')?.includes('broker') ?? true;
+  if (!isBroker || hostName === 'localhost' || other !== undefined || !listener?.includes('://:'))
+    return null;
+  const port = portOf(listener);
+  const isAlone =
+    !properties.has('controller.quorum.bootstrap.servers') &&
+    entriesOf(properties.get(VOTERS)).every((it) => it.startsWith(`${nodeIdOf(properties)}@`));
+  const advice = isAlone
+    ? `set ${variable}=${listener.replace('://', '://localhost')} and publish port ${port}. To serve both, add a second listener`
+    : 'add a listener that advertises localhost and a published port';
+  return (
+    `the broker advertises its host name (${hostName}:${port}), which suits other containers: ` +
+    `for clients on the host, ${advice}`
+  );
+}
+
+/**
  * Throws if two listeners share a port. Different hosts may be advertised with the same port, but each listener needs
  * its own.
  */

@@ -8,12 +8,27 @@ import { join } from 'node:path/posix';
 import { parseProperties, parsePropertyValue } from '../../base/text/properties.ts';
 import { STANDARD_AUTHORIZER } from '../../broker/core/metadata/authorizer.ts';
 import type { ConfigSources, Environment } from '../../platform/config/config-sources.ts';
-import { configNameOf, propertiesFromEnvironment } from '../../platform/config/environment.ts';
+import {
+  configNameOf,
+  propertiesFromEnvironment,
+  variableOf,
+} from '../../platform/config/environment.ts';
 import { isLoopback } from '../../services/client-listener.ts';
-import { BITNAMI_TLS_VARIABLE, bitnamiTlsConfigs, withBitnamiJaasFile } from './bitnami-files.ts';
+import {
+  BITNAMI_FILE_VARIABLE,
+  BITNAMI_TLS_VARIABLE,
+  bitnamiTlsConfigs,
+  withBitnamiFileVariables,
+  withBitnamiJaasFile,
+} from './bitnami-files.ts';
 import { addBitnamiUsers, BITNAMI_USER_VARIABLE } from './bitnami-users.ts';
 import type { ContainerFiles, Warn } from './container-files.ts';
-import { completeListeners, entriesOf, hostOf } from './container-listeners.ts';
+import {
+  completeListeners,
+  entriesOf,
+  findHostClientAdvice,
+  hostOf,
+} from './container-listeners.ts';
 import {
   DEFAULT_CLUSTER_ID,
   findDataDir,
@@ -92,10 +107,11 @@ export function isVariableName(key: string): boolean {
 export function containerOptions(input: ContainerInput, files: ContainerFiles): ConfigSources {
   const settings = [...input.settings];
   const isVariable = ([key]: readonly [string, string]): boolean => isVariableName(key);
-  const given: Environment = {
+  const direct: Environment = {
     ...(input.configFile === undefined ? input.environment : {}),
     ...Object.fromEntries(settings.filter(isVariable)),
   };
+  const given = withBitnamiFileVariables(direct, files, input.warn);
   const paths = input.configFile === undefined ? findMountedConfigs(files) : [input.configFile];
   const inFiles = paths.flatMap((path) => [...parseProperties(files.readText(path))]);
   const others = new Map([...inFiles, ...settings]);
@@ -110,6 +126,7 @@ export function containerOptions(input: ContainerInput, files: ContainerFiles): 
   const ofConfigs = Object.entries(variables).filter(([name, value]) => {
     const isTranslated =
       SECRET_VARIABLES.has(name) ||
+      BITNAMI_FILE_VARIABLE.test(name) ||
       BITNAMI_USER_VARIABLE.test(name) ||
       (!hasKeyStore && BITNAMI_TLS_VARIABLE.test(name));
     return !isTranslated && !isNonConfigVariable(name, value ?? '');
@@ -193,7 +210,7 @@ function addSecrets(
 /** Sets the data directory, the quorum of a node that does not describe one, and the cluster id. */
 function completeNode(
   properties: Map<string, string>,
-  { environment, configFile, hostName, warn }: ContainerInput,
+  { environment, configFile, hostName, warn, knowsPeers }: ContainerInput,
   files: ContainerFiles,
 ): void {
   forceLogDir(properties, files);
@@ -207,7 +224,15 @@ function completeNode(
     QUORUM_CONFIGS.some((key) => properties.has(key)) ||
     /\bCONTROLLER:\/\//.test(properties.get('listeners') ?? '');
   // Only Bitnami's image has this variable, and it advertises the container's name by default.
-  completeListeners(properties, environment['ALLOW_PLAINTEXT_LISTENER'] ? hostName : 'localhost');
+  const defaultHost = environment['ALLOW_PLAINTEXT_LISTENER'] ? hostName : 'localhost';
+  const advice = findHostClientAdvice(
+    properties,
+    defaultHost,
+    variableOf('advertised.listeners', environment),
+  );
+  // A stack knows the published ports, and reports itself what the host cannot reach.
+  if (advice !== null && !knowsPeers) warn(advice, 'note');
+  completeListeners(properties, defaultHost);
   if (!describesQuorum) {
     const isSingle =
       storedId === properties.get(CLUSTER_ID)

@@ -264,3 +264,42 @@ describe("Bitnami's key stores", () => {
     expect(configOf(variables, FILES).unknownKeys).toEqual(['tls.client.auth']);
   });
 });
+
+describe("Bitnami's NAME_FILE variables", () => {
+  const FROM_FILE = { ...CLIENTS, KAFKA_CLIENT_PASSWORDS_FILE: '/run/passwords' };
+
+  it('a file overrides its variable, without its final line breaks', () => {
+    const variables = {
+      ...FROM_FILE,
+      KAFKA_CONTROLLER_USER_FILE: '/run/user',
+      KAFKA_CONTROLLER_PASSWORD_FILE: '/run/password',
+      KAFKA_CFG_SASL_ENABLED_MECHANISMS_FILE: '/run/mechanisms',
+      KAFKA_CLIENT_USERS_FILE: '',
+    };
+    const files = {
+      '/run/passwords': 'x,y\n',
+      '/run/user': 'voter',
+      '/run/password': 'v \n\n',
+      '/run/mechanisms': 'PLAIN\n',
+    };
+    expect(propertiesOf(variables, files)).toEqual(
+      propertiesOf({
+        ...CLIENTS,
+        ...CONTROLLER,
+        KAFKA_CLIENT_PASSWORDS: 'x,y',
+        KAFKA_CONTROLLER_PASSWORD: 'v ',
+        KAFKA_CFG_SASL_ENABLED_MECHANISMS: 'PLAIN',
+      }),
+    );
+  });
+
+  it('an unreadable file is skipped with a warning, and the error about the passwords names it', () => {
+    const machine = { unreadable: '/run/passwords' };
+    expect(translate(FROM_FILE, {}, machine).warnings).toBe(
+      'KAFKA_CLIENT_PASSWORDS_FILE is ignored: cannot read /run/passwords: EACCES',
+    );
+    expect(() => configOf({ ...FROM_FILE, KAFKA_CLIENT_PASSWORDS: '' }, {}, machine)).toThrow(
+      'KAFKA_CLIENT_PASSWORDS_FILE must name a readable file with one password for each user',
+    );
+  });
+});

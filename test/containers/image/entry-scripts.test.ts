@@ -280,6 +280,7 @@ describe('variables that the real image ignores', () => {
     ],
     [CONFLUENT, { KAFKA_ADVERTISED_PORT: '1' }, 'does not start with KAFKA_ADVERTISED_PORT'],
     [CONFLUENT, { KAFKA_REST_LISTENERS: 'http://:8082' }, 'ignores KAFKA_REST_LISTENERS,'],
+    [CONFLUENT, { KAFKA_CLIENT_USERS_FILE: '/users' }, 'ignores KAFKA_CLIENT_USERS_FILE,'],
     ['apache/kafka', TLS, 'ignores KAFKA_SSL_TRUSTSTORE_FILENAME,'],
     [WURSTMEISTER, TLS, 'ignores KAFKA_SSL_KEYSTORE_FILENAME, KAFKA_SSL_TRUSTSTORE_FILENAME,'],
     [

@@ -210,3 +210,28 @@ it("advertises the container's name by default only with Bitnami's variable", ()
   expect(advertised({ ALLOW_PLAINTEXT_LISTENER: 'yes' })).toBe('PLAINTEXT://0a1b2c3d4e5f:9092');
   expect(advertised({})).toBe('PLAINTEXT://localhost:9092');
 });
+
+describe("with Bitnami's variable, startup says what clients on the host need", () => {
+  const bitnami = { ALLOW_PLAINTEXT_LISTENER: 'yes' };
+
+  it.each<[Variables, string]>([
+    [{}, 'PLAINTEXT://localhost:9092'],
+    [{ KAFKA_CFG_ADVERTISED_LISTENERS: 'PLAINTEXT://:9094' }, 'PLAINTEXT://localhost:9094'],
+  ])('the advice for %j makes the broker advertise localhost', (variables, advertised) => {
+    const { warnings } = translate({ ...bitnami, ...variables });
+    const [, name, value] = /for clients on the host, set (\w+)=(\S+)/.exec(warnings)!;
+    const advised = { ...bitnami, ...variables, [name!]: value! };
+    expect(propertiesOf(advised).get('advertised.listeners')).toBe(advertised);
+    expect(translate(advised).warnings).toBe('');
+  });
+
+  it('a node of a cluster needs a second listener', () => {
+    const voters = { KAFKA_BROKER_ID: '1', KAFKA_CONTROLLER_QUORUM_VOTERS: '1@a:9093,2@b:9093' };
+    expect(translate({ ...bitnami, ...voters }).warnings).toContain('on the host, add a listener');
+  });
+
+  it('a broker with an advertised host of its own needs no advice', () => {
+    const named = { ...bitnami, KAFKA_CFG_ADVERTISED_LISTENERS: 'PLAINTEXT://kafka:9092' };
+    expect(translate(named).warnings).toBe('');
+  });
+});

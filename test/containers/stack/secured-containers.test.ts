@@ -39,6 +39,11 @@ it.each<[string, Texts, Texts]>([
   ['a variable', { KAFKA_LISTENER_NAME_OUT_PLAIN_SASL_JAAS_CONFIG: USERS }, {}],
   ['a JAAS file', { KAFKA_OPTS: JAAS_OPTION }, { '/jaas': `KafkaServer { ${USERS} };` }],
   ["Bitnami's variables", { KAFKA_CLIENT_USERS: 'ann,bob', KAFKA_CLIENT_PASSWORDS: 'a,b' }, {}],
+  [
+    "Bitnami's password file",
+    { KAFKA_CLIENT_USERS: 'ann,bob', KAFKA_CLIENT_PASSWORDS_FILE: '/run/secrets/kafka' },
+    { '/run/secrets/kafka': 'a,b\n' },
+  ],
 ])('a broker admits only the users of %s, and applies its ACLs', async (_, users, files) => {
   await using stack = new TestStack();
   const variables = { ...listeners('SASL_PLAINTEXT'), ...users, ...AUTHORIZER };

@@ -5,7 +5,7 @@
 import type { Environment } from '../../../platform/config/config-sources.ts';
 import { configNameOf, propertiesFromEnvironment } from '../../../platform/config/environment.ts';
 import { findBrokerDefinition } from '../../../protocol/config/config-definitions.ts';
-import { BITNAMI_TLS_VARIABLE } from '../bitnami-files.ts';
+import { BITNAMI_FILE_VARIABLE, BITNAMI_TLS_VARIABLE } from '../bitnami-files.ts';
 import { BITNAMI_USER_VARIABLE } from '../bitnami-users.ts';
 import { debeziumNameOf, debeziumVariables } from '../container-role.ts';
 import { type Image, isBitnami, isConfluentLocal } from '../images.ts';
@@ -83,6 +83,7 @@ function isIgnoredByBroker(image: Image, name: string, variables: Environment): 
   if (name === 'KAFKA_REST_LISTENERS') return !isConfluentLocal(image);
   if (name === 'BROKER_ID_COMMAND') return !isWurstmeister && !isBitnami(image);
   if (WURSTMEISTER_VARIABLE.test(name)) return !isWurstmeister;
+  if (BITNAMI_FILE_VARIABLE.test(name)) return !isBitnami(image);
   if ([BITNAMI_VARIABLE, BITNAMI_USER_VARIABLE, BITNAMI_TLS_VARIABLE].some((it) => it.test(name)))
     return !isBitnami(image) && !isRepeated(name, variables);
   if (SECRET_VARIABLE.test(name)) return isIgnoredSecret(image, name, variables);
