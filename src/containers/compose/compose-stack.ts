@@ -97,8 +97,12 @@ export class ComposeStack {
       if (this.dependenciesOf(service).has(name))
         throw new UserError(`${where}: depends_on of ${name} forms a cycle`);
       if (role === 'other' && errors.length > 0) this.warn(name, errors[0]!.message);
-      for (const it of isStarted(service) ? project.unsetVariables.get(name)! : [])
-        this.warn(name, `the variable ${it} is not set, so it is empty`);
+      for (const it of isStarted(service) ? project.unsetVariables.get(name)! : []) {
+        const advice = service.environment.get(it)
+          ? `: write $$${it} for the container's own variable`
+          : '';
+        this.warn(name, `the variable ${it} is not set, so it is empty${advice}`);
+      }
       if (role === 'server' || role === 'set-up') this.add(service);
     }
   }

@@ -174,6 +174,7 @@ export async function untilReachable(text: string, process: Process): Promise<En
   const endpoints = servers.map(({ host, port }) => machine.resolve(host, port));
   for (const it of endpoints)
     if (typeof it !== 'string' && (it.kind === 'kafka' || it.kind === 'forwarder')) return it;
+  for (const address of text.split(',')) refuseIncomplete(address.trim());
   const unknown = servers[endpoints.indexOf('unknown')];
   if (unknown !== undefined) throw new NeedsDockerError(`it connects to the host ${unknown.host}`);
   if (servers.some(({ host }) => machine.isStarting(host)))
@@ -181,6 +182,15 @@ export async function untilReachable(text: string, process: Process): Promise<En
       `cannot connect to ${text}: the broker has not started, or runs in another container`,
     );
   throw new UserError(`cannot connect to ${text}: the broker has no listener on that port`);
+}
+
+/** Fails the tool, as in a real container, for what `$HOST:$PORT` becomes if one of the variables is empty. */
+function refuseIncomplete(address: string): void {
+  const hasHost = !/^(?:\w+:\/\/)?:\d*$/.test(address);
+  if (hasHost && !address.endsWith(':')) return;
+  throw new UserError(
+    `the address "${address}" has no ${hasHost ? 'port' : 'host'}: is a variable empty?`,
+  );
 }
 
 /** With ZooKeeper, scripts create the SCRAM users before the first broker starts. */
