@@ -198,6 +198,18 @@ describe('the smaller tools', () => {
     );
     await expect(run('kafka-dump-log.sh --files a')).rejects.toThrow('use odradek dump-log');
   });
+
+  it.each(['avro', 'json-schema', 'protobuf'])(
+    "Confluent's console tools for %s name the commands that replace them",
+    async (format) => {
+      await expect(run(`kafka-${format}-console-producer`)).rejects.toThrow(
+        'use odradek produce --schema',
+      );
+      await expect(run(`kafka-${format}-console-consumer`)).rejects.toThrow(
+        'use odradek consume --schema',
+      );
+    },
+  );
 });
 
 it('kafka-configs, kafka-acls and kafka-cluster work with --bootstrap-controller', async () => {

@@ -82,3 +82,25 @@ it.each([
 ])('refuses %s', (text, message) => {
   expect(() => read(text)).toThrow(message);
 });
+
+const RESOURCE = JSON.stringify({
+  apiVersion: 'kafka.strimzi.io/v1beta2',
+  kind: 'KafkaTopic',
+  metadata: { name: 'orders' },
+});
+
+it.each([
+  [
+    'YAML',
+    '---\napiVersion: kafka.strimzi.io/v1beta2\nkind: KafkaTopic\nmetadata:\n  name: orders',
+  ],
+  ['JSON', RESOURCE],
+  ["yq's output for several documents", `${RESOURCE}\n${RESOURCE}`],
+  ["kubectl's list", `{ "apiVersion": "v1", "items": [${RESOURCE}], "kind": "List" }`],
+])("names both formats for Strimzi's resources as %s", (_, text) => {
+  expect(() => read(text)).toThrow(/Strimzi's KafkaTopic resources.* JSON such as \{ "orders"/);
+});
+
+it("does not mistake a record's value for one of Strimzi's resources", () => {
+  expect(() => read(`{ "a": { "records": [{ "vlaue": ${RESOURCE} }] } }`)).toThrow('vlaue');
+});

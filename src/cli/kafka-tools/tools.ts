@@ -41,13 +41,23 @@ const TOOLS: { readonly [name: string]: () => Promise<KafkaTool> } = {
 
 export const KAFKA_TOOL_NAMES: readonly string[] = Object.keys(TOOLS);
 
-/** Kafka tools without a drop-in replacement, each with the `odradek` command to use instead. */
+const PRODUCE_WITH_SCHEMA =
+  'produce --schema TOPIC, after odradek schemas register TOPIC-value FILE';
+const CONSUME_WITH_SCHEMA = 'consume --schema TOPIC';
+
+/** Kafka's and Confluent's tools without a drop-in replacement, each with the `odradek` command to use instead. */
 const OWN_COMMANDS: { readonly [tool: string]: string } = {
   'kafka-client-metrics': 'configs',
   'kafka-delegation-tokens': 'tokens',
   'kafka-dump-log': 'dump-log',
   'kafka-features': 'features',
   'kafka-groups': 'groups',
+  'kafka-avro-console-producer': PRODUCE_WITH_SCHEMA,
+  'kafka-avro-console-consumer': CONSUME_WITH_SCHEMA,
+  'kafka-json-schema-console-producer': PRODUCE_WITH_SCHEMA,
+  'kafka-json-schema-console-consumer': CONSUME_WITH_SCHEMA,
+  'kafka-protobuf-console-producer': PRODUCE_WITH_SCHEMA,
+  'kafka-protobuf-console-consumer': CONSUME_WITH_SCHEMA,
 };
 
 /** The subcommands of kafka-storage that exist as `odradek` commands with the same names and options. */

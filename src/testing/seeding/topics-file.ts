@@ -21,6 +21,7 @@ export type TopicsFile = {
 const EXAMPLE = '{ "orders": { "partitions": 3 } }';
 /** Matches a document marker, a list item or a key, after any comments. */
 const YAML_START = /^(?:\s*#[^\n]*\n)*\s*(?:---|- |[\w.-]+:(?:\s|$))/;
+const STRIMZI_KIND = /\bkind"?\s*:\s*["']?KafkaTopic\b/;
 
 /** Validates all that needs no broker, so that a bad file fails before a data directory is formatted. */
 export function readTopicsFile(path: string): TopicsFile {
@@ -28,9 +29,16 @@ export function readTopicsFile(path: string): TopicsFile {
   try {
     return { path, topics: Object.fromEntries(topicsOf(json)) };
   } catch (error) {
+    // A record's value may be such a resource.
+    if (STRIMZI_KIND.test(json) && !/\brecords"?\s*:/.test(json)) {
+      throw new UserError(
+        `${path} has Strimzi's KafkaTopic resources, but must be JSON such as ${EXAMPLE}. ` +
+          'Under the name of each topic, copy partitions and config from its spec, and write replicas as replicationFactor',
+      );
+    }
     if (!(error instanceof SyntaxError)) throw new UserError(`${path}: ${messageOf(error)}`);
     const reason = YAML_START.test(json)
-      ? `it looks like YAML, but must be JSON such as ${EXAMPLE}. To convert it, run yq -o json`
+      ? `it looks like YAML, but must be JSON such as ${EXAMPLE}. If it has that structure, convert it with yq -o json`
       : (findJsonError(json) ?? error.message);
     throw new UserError(`${path} is not JSON: ${reason}`);
   }
