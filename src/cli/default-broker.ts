@@ -11,6 +11,8 @@ import { printNote } from './output.ts';
 const HOST = '127.0.0.1';
 const PORT = 9092;
 export const DEFAULT_BOOTSTRAP_SERVERS: string = `${HOST}:${PORT}`;
+const LOCAL_ADDRESS = /(?:^|,)(?:127\.0\.0\.1|localhost|0\.0\.0\.0):/;
+const DEFAULT_ADDRESS = new RegExp(`${LOCAL_ADDRESS.source}${PORT}\\b`);
 
 let ofProject: readonly BrokerEntry[] = [];
 let isDefaultPortTaken = false;
@@ -25,8 +27,19 @@ export async function surveyProject(isQuiet: boolean = false): Promise<void> {
   hasNoted = isQuiet;
   const entries = readBrokerEntries();
   const directory = findProjectDirectory(entries);
-  ofProject = entries.filter((it) => it.directory === directory);
+  ofProject = entries.filter((it) => it.directory === directory).map(withBoundAddress);
   isDefaultPortTaken = ofProject.length > 0 && (await acceptsConnections(HOST, PORT));
+}
+
+/** Adds the address that a broker listens on, because this machine may not resolve the advertised one. */
+function withBoundAddress(entry: BrokerEntry): BrokerEntry {
+  const { bootstrapServers, loopbackPorts = [] } = entry;
+  if (loopbackPorts.length === 0 || DEFAULT_ADDRESS.test(bootstrapServers)) return entry;
+  if (loopbackPorts.includes(PORT))
+    return { ...entry, bootstrapServers: DEFAULT_BOOTSTRAP_SERVERS };
+  if (LOCAL_ADDRESS.test(bootstrapServers)) return entry;
+  // The advertised address stays first, because a certificate may be valid only for its host.
+  return { ...entry, bootstrapServers: `${bootstrapServers},${HOST}:${loopbackPorts[0]}` };
 }
 
 /** Returns whether the project has several brokers, and nothing listens on the default port. */
@@ -41,9 +54,7 @@ export function isBrokerAmbiguous(): boolean {
  * @throws {UserError} If the project has several brokers to choose from.
  */
 export function findProjectBroker(): BrokerEntry | undefined {
-  const usual = ofProject.find((it) =>
-    /(?:^|,)(?:127\.0\.0\.1|localhost|0\.0\.0\.0):9092\b/.test(it.bootstrapServers),
-  );
+  const usual = ofProject.find((it) => DEFAULT_ADDRESS.test(it.bootstrapServers));
   if (usual !== undefined || ofProject.length === 0) return usual;
   const choices = ofProject.map((it) => `-b ${it.bootstrapServers}`).join(' or ');
   if (isBrokerAmbiguous()) throw new UserError(`this project has several brokers: pass ${choices}`);

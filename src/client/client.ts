@@ -25,6 +25,7 @@ import {
   RefusedError,
   responseError,
   UnavailableError,
+  UnreachableError,
 } from './kafka-error.ts';
 import { apiVersionsRequest } from './request-builders.ts';
 import { RETRIES_MAX, RETRY_BACKOFF_MS, retry } from './retries.ts';
@@ -62,6 +63,8 @@ export class Client {
   /** The sockets of connections that are being opened. */
   private readonly socketByAddress: Map<string, Socket>;
   private brokerById: Map<number, Address>;
+  /** The advertised addresses to which the latest connection has failed. */
+  private readonly unreachable: Map<string, UnavailableError> = new Map();
   private readonly properties: ReadonlyMap<string, string> | undefined;
   private readonly clientId: string;
   private readonly addressById: ReadonlyMap<number, Address>;
@@ -445,10 +448,13 @@ export class Client {
     const opening = this.connect(address, (socket) => {
       if (this.isOpen) this.socketByAddress.set(key, socket);
       else socket.destroy();
+    }).catch((error: unknown) => {
+      throw this.withAddressSource(error, address);
     });
     this.connectionByAddress.set(key, opening);
     try {
       const connection = await opening;
+      this.unreachable.delete(hostAndPortText(address.host, address.port));
       if (this.isUnref) connection.unref();
       if (this.responseTimeoutMs !== undefined)
         connection.setResponseTimeout(this.responseTimeoutMs);
@@ -460,6 +466,25 @@ export class Client {
     } finally {
       this.socketByAddress.delete(key);
     }
+  }
+
+  /** Says that an unreachable address is an advertised one, unless the client has last reached the cluster there. */
+  private withAddressSource(error: unknown, { host, port }: Address): unknown {
+    const isSame = (it: Address | null): boolean => it?.host === host && it.port === port;
+    if (!(error instanceof UnreachableError) || isSame(this.lastReached)) return error;
+    const [brokerId] = [...this.brokerById].find(([, it]) => isSame(it)) ?? [];
+    if (brokerId === undefined) return error;
+    const explained = error.advertisedBy(brokerId);
+    this.unreachable.set(hostAndPortText(host, port), explained);
+    return explained;
+  }
+
+  /** Returns one of the errors if the latest connection to every broker's advertised address has failed. */
+  findAdvertisedFailure(): UnavailableError | undefined {
+    const errors = [...this.brokerById.values()].map(({ host, port }) =>
+      this.unreachable.get(hostAndPortText(host, port)),
+    );
+    return errors.includes(undefined) ? undefined : errors[0];
   }
 
   /** Throws an `UnavailableError` with the reason that was passed to `close`, if the client is closed. */

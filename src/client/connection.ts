@@ -18,7 +18,7 @@ import { WireReader } from '../protocol/wire-reader.ts';
 import { WireWriter } from '../protocol/wire-writer.ts';
 import { apiVersions } from './apis.ts';
 import { errorText } from './error-text.ts';
-import { KafkaError, RefusedError, UnavailableError } from './kafka-error.ts';
+import { KafkaError, RefusedError, UnavailableError, UnreachableError } from './kafka-error.ts';
 import { apiVersionsRequest } from './request-builders.ts';
 
 const CONNECT_TIMEOUT_MS = 10_000;
@@ -372,9 +372,7 @@ function openSocket(
     socket.setTimeout(CONNECT_TIMEOUT_MS);
     const refuse = (reason: string): void => {
       socket.destroy();
-      reject(
-        new UnavailableError(`cannot connect to ${address}: is a broker running? (${reason})`),
-      );
+      reject(new UnreachableError(address, reason));
     };
     socket.once('error', (error: NodeJS.ErrnoException) => {
       const problem = problemOf(error);

@@ -33,6 +33,26 @@ export class UnavailableError extends KafkaError {
   }
 }
 
+/** A socket could not be opened. */
+export class UnreachableError extends UnavailableError {
+  private readonly address: string;
+  private readonly reason: string;
+
+  constructor(address: string, reason: string) {
+    super(`cannot connect to ${address}: is a broker running? (${reason})`);
+    this.address = address;
+    this.reason = reason;
+  }
+
+  /** Returns the error for an address that comes from the cluster's metadata. */
+  advertisedBy(brokerId: number): UnavailableError {
+    return new UnavailableError(
+      `cannot connect to ${this.address}, which broker ${brokerId} advertises: ` +
+        `its advertised.listeners cannot be reached from here, or it has stopped (${this.reason})`,
+    );
+  }
+}
+
 /** A broker listed in the metadata is unreachable, or disconnected before it responded. */
 export class LostBrokerError extends UnavailableError {
   /** Whether the request was sent before the connection failed. If so, the broker may have executed it. */

@@ -272,7 +272,8 @@ class ConsumeLoop {
     this.hasBegun = true;
     const more = others.length === 1 ? 'another partition' : `${others.length} more partitions`;
     const text =
-      others.length === 0 ? `${first} has no leader` : `${first} and ${more} have no leader`;
+      this.client.findAdvertisedFailure()?.message ??
+      (others.length === 0 ? `${first} has no leader` : `${first} and ${more} have no leader`);
     if (unavailable.length === unpausedCount && this.plan.endsAtEnd) {
       throw new UnavailableError(text, ErrorCode.LEADER_NOT_AVAILABLE);
     }

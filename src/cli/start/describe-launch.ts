@@ -38,6 +38,12 @@ export function describeLaunch(launch: Launch): Announcement {
     ...addresses,
     lines,
     configuredPorts: launch.configuredPorts,
+    loopbackPorts: nodes.config.brokerListeners
+      .filter(
+        ({ host, port }) =>
+          port !== 0 && (isAnyHost(host) || ['127.0.0.1', 'localhost'].includes(host)),
+      )
+      .map(({ port }) => port),
     variables: spec.logLevel === 'silent' ? [] : variables,
     dockerBootstrapServers: dockerServersOf(launch),
     metadataDir: isStoredNode ? nodes.config.metadataLogDir : undefined,

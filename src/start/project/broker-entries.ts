@@ -4,7 +4,7 @@
  */
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { bootstrapServersOf, type LaunchAddresses } from '../addresses.ts';
+import { type Announcement, bootstrapServersOf } from '../addresses.ts';
 import { isPrivate, privateDirectory, privatePath } from './private-directory.ts';
 
 export type BrokerEntry = {
@@ -13,10 +13,17 @@ export type BrokerEntry = {
   readonly bootstrapServers: string;
   readonly adminUrl: string | null;
   readonly caFile?: string | undefined;
+  readonly loopbackPorts?: Announcement['loopbackPorts'];
 };
 
 /** Makes this process the broker of its working directory until it exits. */
-export function addBrokerEntry({ pid, brokers, adminUrl, caFile }: LaunchAddresses): void {
+export function addBrokerEntry({
+  pid,
+  brokers,
+  adminUrl,
+  caFile,
+  loopbackPorts,
+}: Announcement): void {
   try {
     const entry: BrokerEntry = {
       pid,
@@ -24,6 +31,7 @@ export function addBrokerEntry({ pid, brokers, adminUrl, caFile }: LaunchAddress
       bootstrapServers: bootstrapServersOf(brokers),
       adminUrl,
       caFile,
+      loopbackPorts,
     };
     const path = join(privateDirectory('brokers'), `${pid}.json`);
     writeFileSync(path, JSON.stringify(entry));

@@ -9,6 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { startBroker } from '../../../src/index.ts';
 import { findFreePorts } from '../../../src/platform/net/free-ports.ts';
+import { waitUntil } from '../../support/progress.ts';
 import { TcpClient } from '../../support/tcp-client.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { buildProgram, killAll, Program } from '../program-process.ts';
@@ -247,6 +248,30 @@ it("a client command uses the project's broker, or says that it uses the one on 
   const named = { KAFKA_BOOTSTRAP_SERVERS: other.bootstrapServers };
   expect(await odradek('topics list --json', subfolder, named)).toEqual({ ...ofOther, stderr: '' });
 });
+
+it.each([9092, 19092])(
+  "a client command finds the project's broker that advertises kafka:%i, and says where that address is from",
+  async (port) => {
+    redirects[port] = (await findFreePorts('127.0.0.1', 1))[0]!;
+    await detach(
+      `--memory --topic ours --host 0.0.0.0 --port ${port} -o advertised.listeners=PLAINTEXT://kafka:${port}`,
+      { REDIRECTS_SERVERS: 'true' },
+    );
+    expect(await odradek('topics list')).toEqual({
+      code: 0,
+      stdout: expect.stringContaining('ours'),
+      stderr: '',
+    });
+    const reason = `cannot connect to kafka:${port}, which broker 1 advertises`;
+    expect(await odradek('groups list')).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining(reason),
+    });
+    const consumer = new Program(['consume', 'ours'], { cwd: root, env: environment() });
+    await waitUntil(() => consumer.output.includes('\n'));
+    expect(consumer.output).toContain(reason);
+  },
+);
 
 it.each([
   ['', 0],
