@@ -122,8 +122,8 @@ export class Parts extends NodeParts implements RequestPorts {
     const slotsMax = config.int('max.incremental.fetch.session.cache.slots');
     this.fetchSessions = new FetchSessions(slotsMax, FETCH_SESSION_EVICTION_MS, prng.split());
     this.lastFetches = new LastFetches();
-    const answersEarly = config.boolean('odradek.fetch.early.response');
-    this.earlyFetches = answersEarly ? new EarlyFetches(this) : null;
+    const early = config.string('odradek.fetch.early.response').toLowerCase();
+    this.earlyFetches = early === 'false' ? null : new EarlyFetches(this, early === 'true');
     this.redeliveries = new Redeliveries();
     this.produceWatch = new ProduceCounters();
     this.tier = newTier(this, options);

@@ -15,7 +15,7 @@ export const NO_REBALANCE_DELAY: readonly (readonly [string, string])[] = [
 /** A consumer that waits for its pending Fetch closes after 50 ms, instead of up to 10 s. */
 export const EARLY_FETCH_RESPONSE: readonly [string, string] = [
   'odradek.fetch.early.response',
-  'true',
+  'auto',
 ];
 
 /**

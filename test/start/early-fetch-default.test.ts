@@ -11,7 +11,7 @@ const configFile = join(directory, 'server.properties');
 writeFileSync(configFile, 'num.partitions=2\n');
 
 it.each<[string, NodeOptions, string | undefined]>([
-  ['a local broker', {}, 'true'],
+  ['a local broker', {}, 'auto'],
   ['a local broker that turns it off', { overrides: new Map([[KEY, 'false']]) }, 'false'],
   ['strict mode', { strict: true }, undefined],
   ['strict mode that turns it on', { strict: true, overrides: new Map([[KEY, 'true']]) }, 'true'],

@@ -49,6 +49,7 @@ export function handleApiVersions(
   context: RequestContext,
   request: ApiVersionsRequest,
 ): void {
+  broker.earlyFetches?.onApiVersions(context);
   if (context.apiVersion >= FIRST_VERSION_WITH_SOFTWARE_NAME) {
     const { clientSoftwareName, clientSoftwareVersion } = request;
     if (!SOFTWARE_NAME.test(clientSoftwareName) || !SOFTWARE_NAME.test(clientSoftwareVersion)) {

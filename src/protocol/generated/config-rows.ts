@@ -519,7 +519,7 @@ export const configRows: readonly ConfigRow[] = [
   ["odradek","odradek.cluster.id","STRING","null","","LOW","","acts"],
   ["odradek","odradek.console","BOOLEAN","false","","LOW","","acts"],
   ["odradek","odradek.console.registry","PASSWORD","null","","LOW","","acts"],
-  ["odradek","odradek.fetch.early.response","BOOLEAN","false","","LOW","","acts"],
+  ["odradek","odradek.fetch.early.response","STRING","false","(case insensitive) [AUTO, TRUE, FALSE]","LOW","","acts"],
   ["odradek","odradek.flush.before.ack","BOOLEAN","false","","MEDIUM","","acts"],
   ["odradek","odradek.group.evict.on.disconnect","BOOLEAN","false","","LOW","clusterWide","acts"],
   ["odradek","odradek.group.quick.restart","BOOLEAN","false","","LOW","clusterWide","acts"],

@@ -2,9 +2,9 @@
 
 import type { FaultPort } from '../../broker/server/fault-port.ts';
 import { yieldToEventLoop } from '../../platform/timers.ts';
+import type { ClientLibrary } from '../../protocol/libraries/known-clients.ts';
 import type { TestClock } from '../time/test-clock.ts';
 import { Audit } from '../verdict/audit.ts';
-import type { ClientLibrary } from '../verdict/clients.ts';
 import type { AuditOptions, AuditReport } from '../verdict/findings/report-types.ts';
 import { Model } from '../verdict/model/model.ts';
 import type { OutputObserver } from '../verdict/model/open-write.ts';

@@ -1,20 +1,26 @@
 /**
  * Implements `odradek.fetch.early.response` (not in Apache Kafka): a group member's empty Fetch is answered before its
- * `max_wait_ms`, which is only an upper bound. Most consumers cannot close or rejoin while a Fetch is pending.
+ * `max_wait_ms`, which is only an upper bound. Some consumers cannot close or rejoin while a Fetch is pending.
  *
- * Other readers keep the whole wait, because some take an empty response for their timeout. The wait grows with the
- * member's idle time, so an idle application soon fetches as rarely as it has asked to.
+ * Readers outside a group keep the whole wait, because some take an empty response for their timeout. Some libraries'
+ * members take it for the end of the data, so `auto` serves only those that `known-clients.ts` marks. The wait grows
+ * with the connection's idle time, so an idle application soon fetches as rarely as it has asked to.
  *
  * A member repeats its Fetch after an early response. The repeats stand for one pending Fetch and end at its deadline.
  * Fault injection, the request log and diagnostics treat them as one.
  */
 import { javaAddress } from '../../../base/text/java-address.ts';
 import type { FetchRequest } from '../../../protocol/generated/fetch.ts';
+import {
+  type ClientLibrary,
+  findFetchingLibrary,
+  hasTrait,
+} from '../../../protocol/libraries/known-clients.ts';
 import { isOwnSoftware } from '../../../protocol/node-software.ts';
 import type { ReplySlot } from '../../connections/connection.ts';
 import type { Connections } from '../../connections/connections.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
-import type { Assignee } from '../../core/group/assignees.ts';
+import { joinedAs } from '../../core/group/assignees.ts';
 import type { NodeView } from '../../node/node-view.ts';
 import {
   type FetchPlan,
@@ -23,10 +29,14 @@ import {
 } from '../../replication/fetch-plan.ts';
 import type { Partition } from '../../replication/partition.ts';
 import type { ParkedFetch } from '../../replication/produce-fetch-purgatory.ts';
+import { ClientHandshakes } from './client-handshakes.ts';
 import type { GroupHost } from './group-host.ts';
+import { WaitingReaders } from './waiting-readers.ts';
 
 const WAIT_MS_MIN = 50;
-/** A member waits for this part of the time for which it has been idle. */
+/** The least wait of a library that logs empty responses rises to this, as if its connection had received no records. */
+const LOGGED_WAIT_MS_MIN = 200;
+/** A connection waits for this part of the time for which it has been idle. */
 const WAIT_PER_IDLE_TIME = 0.1;
 
 /** The part of fault injection that decides on early responses. */
@@ -53,23 +63,36 @@ type Reader = {
   asked: AskedWait;
   /** Null unless the latest Fetch has received an early response. */
   answered: AnsweredFetch | null;
-  /** When the connection last received records, or changed its partitions. */
+  /** When the connection began to fetch its current partitions. */
+  readonly startedAtMs: number;
+  /** When the connection last received records, or else `startedAtMs`. */
   activeAtMs: number;
-  /** The members that may be the reader, by partition. Empty unless each fetched partition has one. */
-  assignees: ReadonlyMap<Partition, readonly Assignee[]>;
-  members: ReadonlySet<Assignee>;
-  /** When `assignees` was looked up. A busy reader reuses them for `WAIT_MS_MIN`. */
+  /** Null unless the reader is a member that gets early responses. */
+  member: Member | null;
+  /** When `member` was looked up. A busy reader reuses it for `WAIT_MS_MIN`. */
   attributedAtMs: number;
+};
+
+type Member = {
+  readonly library: ClientLibrary | null;
+  /** For each fetched partition, the number of members with the reader's client id and host that are assigned it. */
+  readonly assigneeCounts: ReadonlyMap<Partition, number>;
 };
 
 export class EarlyFetches {
   private readonly broker: EarlyFetchPorts;
+  private readonly servesAnyLibrary: boolean;
   private readonly readers: Map<number, Reader> = new Map();
-  /** When each member last received records. kafka-go uses a connection for each partition. */
-  private readonly activeAtMsByMember: WeakMap<Assignee, number> = new WeakMap();
+  private readonly handshakes: ClientHandshakes = new ClientHandshakes();
+  private readonly waiting: WaitingReaders = new WaitingReaders();
 
-  constructor(broker: EarlyFetchPorts) {
+  constructor(broker: EarlyFetchPorts, servesAnyLibrary: boolean) {
     this.broker = broker;
+    this.servesAnyLibrary = servesAnyLibrary;
+  }
+
+  onApiVersions({ requester, apiVersion }: RequestContext): void {
+    this.handshakes.note(requester, apiVersion);
   }
 
   /** Returns whether a Fetch would not have been sent yet without the early response to the connection's last one. */
@@ -85,21 +108,20 @@ export class EarlyFetches {
   /** Notes a consumer's Fetch before it is served. */
   onFetch(context: RequestContext, request: FetchRequest, hasNewPartitions: boolean): void {
     const { requester, ticket } = context;
-    // Odradek's own client never waits for a pending Fetch, and Streams and Connect pace their idle polls themselves.
-    if (isOwnSoftware(requester)) return;
     const { connectionId } = requester;
     const { nowMs } = this.broker;
     const asked = { fromMs: nowMs, untilMs: nowMs + request.maxWaitMs };
     const reader = this.readers.get(connectionId);
     if (reader === undefined || hasNewPartitions) {
+      this.waiting.forget(connectionId);
       this.readers.set(connectionId, {
         ticket,
         request,
         asked,
         answered: null,
         activeAtMs: nowMs,
-        assignees: NO_ASSIGNEES,
-        members: NO_MEMBERS,
+        startedAtMs: nowMs,
+        member: null,
         attributedAtMs: -Infinity,
       });
       return;
@@ -116,16 +138,20 @@ export class EarlyFetches {
    */
   earliestResponseMs(fetch: ParkedFetch): number {
     const reader = this.findReader(fetch);
-    if (reader === undefined || fetch.plan.minBytes > 1) return fetch.deadlineMs;
-    if (this.broker.nowMs - reader.attributedAtMs >= WAIT_MS_MIN)
-      this.attribute(reader, fetch.plan);
-    if (reader.members.size === 0) return reader.asked.untilMs;
-    let { activeAtMs } = reader;
-    for (const member of reader.members)
-      activeAtMs = Math.max(activeAtMs, this.activeAtMsByMember.get(member) ?? -Infinity);
-    const idleMs = fetch.arrivedAtMs - activeAtMs;
-    const waitMs = Math.max(WAIT_MS_MIN, Math.ceil(idleMs * WAIT_PER_IDLE_TIME));
-    return Math.min(fetch.arrivedAtMs + waitMs, reader.asked.untilMs);
+    if (reader === undefined) return fetch.deadlineMs;
+    this.waiting.onWait(fetch.plan);
+    if (fetch.plan.minBytes > 1) return fetch.deadlineMs;
+    if (this.broker.nowMs - reader.attributedAtMs >= WAIT_MS_MIN) {
+      reader.member = this.findMember(reader.request, fetch.plan);
+      reader.attributedAtMs = this.broker.nowMs;
+    }
+    if (reader.member === null) return reader.asked.untilMs;
+    const { arrivedAtMs } = fetch;
+    const leastMs = hasTrait(reader.member.library, 'logsEmptyResponses')
+      ? Math.min(LOGGED_WAIT_MS_MIN, waitMsAfter(arrivedAtMs - reader.startedAtMs))
+      : 0;
+    const waitMs = Math.max(leastMs, waitMsAfter(arrivedAtMs - reader.activeAtMs));
+    return Math.min(arrivedAtMs + waitMs, reader.asked.untilMs);
   }
 
   /**
@@ -133,19 +159,9 @@ export class EarlyFetches {
    * then a reader outside the groups, and the broker cannot tell which.
    */
   isAmbiguous(fetch: ParkedFetch): boolean {
-    const reader = this.findReader(fetch);
-    if (reader === undefined) return true;
-    const { connections } = this.broker;
-    const isOther = (ticket: number): boolean =>
-      ticket !== fetch.ticket &&
-      connections.findSlot(ticket)?.clientId === fetch.plan.requester.clientId;
-    for (const [{ fetchTickets, idleReaders }, { length: memberCount }] of reader.assignees) {
-      let otherCount = 0;
-      for (const ticket of fetchTickets) if (isOther(ticket)) otherCount++;
-      for (const { session } of idleReaders ?? []) if (isOther(session.ticket)) otherCount++;
-      if (otherCount >= memberCount) return true;
-    }
-    return false;
+    const member = this.findReader(fetch)?.member;
+    if (member == null) return true;
+    return this.waiting.exceeds(fetch.plan.requester.connectionId, member.assigneeCounts);
   }
 
   /** Returns when the Fetch would end if the connection had received no early response. */
@@ -171,15 +187,17 @@ export class EarlyFetches {
     if (slot !== undefined) this.findReader(fetch)!.answered = { slot, plan: fetch.plan };
   }
 
-  onRecords(fetch: ParkedFetch): void {
+  onResponse(fetch: ParkedFetch, hasRecords: boolean): void {
     const reader = this.findReader(fetch);
     if (reader === undefined) return;
-    reader.activeAtMs = this.broker.nowMs;
-    for (const member of reader.members) this.activeAtMsByMember.set(member, reader.activeAtMs);
+    this.waiting.onResponse(fetch.plan.requester.connectionId);
+    if (hasRecords) reader.activeAtMs = this.broker.nowMs;
   }
 
   onConnectionClosed(connectionId: number): void {
     this.readers.delete(connectionId);
+    this.handshakes.forget(connectionId);
+    this.waiting.forget(connectionId);
   }
 
   private findReader({ plan, ticket }: ParkedFetch): Reader | undefined {
@@ -187,19 +205,28 @@ export class EarlyFetches {
     return reader?.ticket === ticket ? reader : undefined;
   }
 
-  private attribute(reader: Reader, plan: FetchPlan): void {
-    const { clientId, remoteAddress } = plan.requester;
+  private findMember(request: FetchRequest, plan: FetchPlan): Member | null {
+    const { requester, apiVersion } = plan;
+    // Odradek's own client never waits for a pending Fetch, and Streams and Connect pace their idle polls themselves.
+    if (isOwnSoftware(requester)) return null;
+    const { clientId, remoteAddress, clientSoftwareName: softwareName } = requester;
     const partitions = requestedPartitions(plan);
     const sender = { clientId, clientHost: javaAddress(remoteAddress) };
-    const assignees = this.broker.groups.findAssignees(sender, partitions);
-    reader.assignees = assignees.size === partitions.length ? assignees : NO_ASSIGNEES;
-    reader.members = new Set([...reader.assignees.values()].flat());
-    reader.attributedAtMs = this.broker.nowMs;
+    const assignees = this.broker.groups.assignees.find(sender, partitions);
+    if (partitions.length === 0 || !assignees.every((it) => it !== undefined)) return null;
+    const library = findFetchingLibrary(
+      { softwareName, apiVersion, request, ...this.handshakes.of(requester) },
+      (candidate) => joinedAs(candidate, assignees),
+    );
+    if (!this.servesAnyLibrary && !hasTrait(library, 'gainsFromEarlyResponses')) return null;
+    const assigneeCounts = new Map(partitions.map((it, i) => [it, assignees[i]!.members.size]));
+    return { library, assigneeCounts };
   }
 }
 
-const NO_ASSIGNEES: Reader['assignees'] = new Map();
-const NO_MEMBERS: Reader['members'] = new Set();
+function waitMsAfter(idleMs: number): number {
+  return Math.max(WAIT_MS_MIN, Math.ceil(idleMs * WAIT_PER_IDLE_TIME));
+}
 
 function isCaughtUp(plan: FetchPlan): boolean {
   return requestedItems(plan).every(({ partition, fetchOffset }) => {

@@ -16,7 +16,12 @@ import {
   TOPOLOGY_PLUGIN_CONFIG,
 } from '../../core/config/assignor-names.ts';
 import type { KafkaConfig } from '../../core/config/kafka-config.ts';
-import type { Assignee, FetchSender } from '../../core/group/assignees.ts';
+import {
+  type AssignedMember,
+  Assignees,
+  type AssignmentSource,
+  type FetchSender,
+} from '../../core/group/assignees.ts';
 import { type GroupCounts, newGroupCounts } from '../../core/group/group-admin.ts';
 import type {
   GroupCommand,
@@ -47,8 +52,9 @@ import { GroupCore, groupErrorResponse } from './group-shard.ts';
 type GroupShard = ShardHost<GroupCommand, GroupRecord, GroupContinuation, GroupCore>;
 type GroupShards = ShardTable<GroupCommand, GroupRecord, GroupContinuation, GroupCore>;
 
-export class GroupHost implements Coordinator {
+export class GroupHost implements Coordinator, AssignmentSource {
   readonly topic: InternalTopic;
+  readonly assignees: Assignees = new Assignees(this);
   private readonly node: NodeView;
   private readonly partitions: PartitionTable;
   private readonly answers: ResponseQueue;
@@ -179,13 +185,9 @@ export class GroupHost implements Coordinator {
     return this.shards.all().some((it) => it.activeCore?.awaitsReturningMembers(nowMs) === true);
   }
 
-  /** Returns the members that may have sent a Fetch, by partition. It knows only the groups that this broker coordinates. */
-  findAssignees(sender: FetchSender, partitions: readonly Partition[]): Map<Partition, Assignee[]> {
+  assignedMembers(groupId: string): AssignedMember[] {
     const { nowMs, wallMs } = this.node;
-    const found = new Map<Partition, Assignee[]>();
-    for (const { activeCore } of this.shards.all())
-      activeCore?.assignees(nowMs, wallMs).collect(sender, partitions, found);
-    return found;
+    return this.findShard(groupId)?.activeCore?.assignedMembers(groupId, nowMs, wallMs) ?? [];
   }
 
   /**
@@ -195,7 +197,7 @@ export class GroupHost implements Coordinator {
   onFirstFetch(connectionId: number, sender: FetchSender, partitions: readonly Partition[]): void {
     const { nowMs, wallMs } = this.node;
     const returning = findReturningMembers(
-      new Set([...this.findAssignees(sender, partitions).values()].flat()),
+      this.assignees.find(sender, partitions),
       (it) => this.findShard(it.groupId)?.activeCore?.memberSession(it, nowMs, wallMs),
       connectionId,
     );
@@ -278,8 +280,12 @@ export class GroupHost implements Coordinator {
       compressionType: node.config.int('offsets.topic.compression.codec') as CompressionType,
     };
     const warnings = new RateLimitedWarnings(node.logger);
-    const newCore = (): GroupCore =>
-      new GroupCore(() => this.currentConfig(), this.prng.split(), this.cluster, warnings);
+    const newCore = (): GroupCore => {
+      // A shard replaces its core whenever it drops its groups.
+      this.assignees.reset();
+      const config = (): GroupConfig => this.currentConfig();
+      return new GroupCore(config, this.prng.split(), this.cluster, warnings, this.assignees);
+    };
     const ports = { nodeId: node.nodeId, budget: node.budget, partitions };
     return new ShardTable(GROUP_METADATA_TOPIC_NAME, ports, shardPorts, newCore);
   }

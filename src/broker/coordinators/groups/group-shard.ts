@@ -8,7 +8,12 @@ import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { OffsetCommitResponse } from '../../../protocol/generated/offset-commit.ts';
 import type { OffsetFetchResponseGroup } from '../../../protocol/generated/offset-fetch.ts';
 import { NO_PRODUCER_ID } from '../../../protocol/records/record-batch.ts';
-import { type Assignee, Assignees } from '../../core/group/assignees.ts';
+import {
+  type AssignedMember,
+  type Assignee,
+  type Assignees,
+  assignedMembers,
+} from '../../core/group/assignees.ts';
 import { leaveErrorResponse } from '../../core/group/classic/membership.ts';
 import type { ClusterView } from '../../core/group/cluster-view.ts';
 import { topicsWithUnverifiedOffsets } from '../../core/group/deleted-topics.ts';
@@ -68,14 +73,15 @@ export class GroupCore implements ShardCore<GroupCommand, GroupRecord, GroupCont
   private readonly warnings: RateLimitedWarnings | undefined;
   /** The groups for which the log had an offset without a topic id, until their offsets are first fetched. */
   private readonly unverifiedGroupIds: Set<string> = new Set();
-  /** Null until it is needed, and again whenever an assignment may have changed. */
-  private knownAssignees: Assignees | null = null;
+  /** The broker's index of assignments, which this shard notifies of its changes. */
+  private readonly assignees: Assignees | undefined;
 
   constructor(
     config: () => GroupConfig,
     prng: Prng,
     cluster: ClusterView,
     warnings?: RateLimitedWarnings,
+    assignees?: Assignees,
   ) {
     this.activated = { kind: 'activated' };
     this.deadline = { kind: 'deadline' };
@@ -83,11 +89,13 @@ export class GroupCore implements ShardCore<GroupCommand, GroupRecord, GroupCont
     this.soft = newGroupSoft(config(), prng, cluster);
     this.config = config;
     this.warnings = warnings;
+    this.assignees = assignees;
   }
 
   decide(command: GroupCommand, nowMs: number, wallMs: number, out: GroupOutbox): void {
     this.soft.config = this.config();
     decide(this.hard, this.soft, command, nowMs, wallMs, out);
+    if (command.kind === 'activated') this.assignees?.reset();
     for (const fields of takeAll(this.soft.truncatedRegexes)) {
       this.warnings?.warn(
         nowMs,
@@ -116,7 +124,7 @@ export class GroupCore implements ShardCore<GroupCommand, GroupRecord, GroupCont
     wallMs: number,
     out: GroupOutbox,
   ): void {
-    this.knownAssignees = null;
+    this.assignees?.onGroupChanged(continuation.groupId);
     committed(this.hard, this.soft, continuation, nowMs, wallMs, out);
   }
 
@@ -158,12 +166,8 @@ export class GroupCore implements ShardCore<GroupCommand, GroupRecord, GroupCont
     return memberSession({ hard: this.hard, soft: this.soft, nowMs, wallMs }, groupId, memberId);
   }
 
-  /** A member that has left a classic group stays listed until the rebalance completes. */
-  assignees(nowMs: number, wallMs: number): Assignees {
-    this.knownAssignees ??= new Assignees(
-      [...this.groupIds()].flatMap((id) => this.status(id, nowMs, wallMs) ?? []),
-    );
-    return this.knownAssignees;
+  assignedMembers(groupId: string, nowMs: number, wallMs: number): AssignedMember[] {
+    return assignedMembers({ hard: this.hard, soft: this.soft, nowMs, wallMs }, groupId);
   }
 
   timerRefused(errorCode: ErrorCode, nowMs: number): void {
@@ -171,7 +175,7 @@ export class GroupCore implements ShardCore<GroupCommand, GroupRecord, GroupCont
   }
 
   revertSoftState(records: readonly GroupRecord[], nowMs: number): boolean {
-    this.knownAssignees = null;
+    for (const record of records) this.noteChange(record);
     return revertSoftState(this.hard, this.soft, records, nowMs);
   }
 
@@ -181,9 +185,14 @@ export class GroupCore implements ShardCore<GroupCommand, GroupRecord, GroupCont
   }
 
   replay(record: GroupRecord, recordOffset: number): void {
-    if (record.kind !== 'offsetCommit' && record.kind !== 'transactionEnded')
-      this.knownAssignees = null;
+    this.noteChange(record);
     replay(this.hard, record, recordOffset);
+  }
+
+  /** A member that has left a classic group stays in the index until the rebalance completes and writes a record. */
+  private noteChange(record: GroupRecord): void {
+    if (record.kind !== 'offsetCommit' && record.kind !== 'transactionEnded')
+      this.assignees?.onGroupChanged(record.groupId);
   }
 
   nextDeadlineMs(): number {

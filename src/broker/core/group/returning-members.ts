@@ -5,7 +5,7 @@
  * nothing until it has an assignment. So if a new connection of that client fetches a disconnected member's partition,
  * and no connected member of any group could have sent that Fetch, the member is probably alive.
  */
-import type { Assignee } from './assignees.ts';
+import type { Assignee, PartitionAssignees } from './assignees.ts';
 import type { ReturningMember } from './group-command.ts';
 import type { MemberSession } from './group-status.ts';
 
@@ -17,18 +17,21 @@ const HEARTBEATS_PER_SESSION_MIN = 3;
  * otherwise none.
  */
 export function findReturningMembers(
-  senders: Iterable<Assignee>,
+  sendersByPartition: readonly (PartitionAssignees | undefined)[],
   sessionOf: (sender: Assignee) => MemberSession | undefined,
   connectionId: number,
 ): ReturningMember[] {
-  const returning: ReturningMember[] = [];
-  for (const sender of senders) {
-    const session = sessionOf(sender);
-    if (session === undefined) continue;
-    if (session.hasDisconnected !== true) return [];
-    const sessionMs = (session.silentMs ?? 0) + (session.sessionEndsInMs ?? 0);
-    const heartbeatInMs = sessionMs / HEARTBEATS_PER_SESSION_MIN;
-    returning.push({ connectionId, heartbeatInMs, ...sender });
+  const returning = new Map<Assignee, ReturningMember>();
+  for (const senders of sendersByPartition) {
+    for (const sender of senders?.members ?? []) {
+      const session = returning.has(sender) ? undefined : sessionOf(sender);
+      if (session === undefined) continue;
+      if (session.hasDisconnected !== true) return [];
+      const sessionMs = (session.silentMs ?? 0) + (session.sessionEndsInMs ?? 0);
+      const heartbeatInMs = sessionMs / HEARTBEATS_PER_SESSION_MIN;
+      const { groupId, memberId } = sender;
+      returning.set(sender, { connectionId, heartbeatInMs, groupId, memberId });
+    }
   }
-  return returning;
+  return [...returning.values()];
 }

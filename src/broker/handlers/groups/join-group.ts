@@ -4,6 +4,7 @@ import { javaAddress } from '../../../base/text/java-address.ts';
 import { AclOperation } from '../../../protocol/acl.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { JoinGroupRequest } from '../../../protocol/generated/join-group.ts';
+import { hasTrait, libraryNamed } from '../../../protocol/libraries/known-clients.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import { groupErrorResponse } from '../../coordinators/groups/group-shard.ts';
 import type { GroupPorts } from './group-ports.ts';
@@ -23,7 +24,8 @@ export function handleJoinGroup(
 ): void {
   const { apiVersion, requester, ticket } = context;
   const { groupId, sessionTimeoutMs } = request;
-  const needsMetadata = requester.clientSoftwareName === 'kafka-python' && !broker.config.isStrict;
+  const library = libraryNamed(requester.clientSoftwareName);
+  const needsMetadata = hasTrait(library, 'joinsWithoutMetadata') && !broker.config.isStrict;
   const command = {
     kind: 'join',
     ticket,

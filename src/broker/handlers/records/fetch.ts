@@ -117,7 +117,7 @@ function serveFetch(broker: RecordPorts, fetch: ParkedFetch): void {
     if (isStarved) broker.waiting.awaitMemory(fetch);
     return;
   }
-  if (result.sizeBytes > 0) broker.earlyFetches?.onRecords(fetch);
+  broker.earlyFetches?.onResponse(fetch, result.sizeBytes > 0);
   respondToFetch(broker, ticket, plan, result);
 }
 

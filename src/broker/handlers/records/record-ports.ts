@@ -54,7 +54,7 @@ export interface RecordPorts extends HandlerPorts {
   readonly lastFetches: LastFetches;
   /** The group coordinator. A Fetch can show that a disconnected member has returned. */
   readonly groups: GroupHost;
-  /** Null unless `odradek.fetch.early.response` is set. */
+  /** Null if `odradek.fetch.early.response` is `false`. */
   readonly earlyFetches: EarlyFetches | null;
   /** Null outside tests. */
   readonly faultPort: FetchWaitPort | null;

@@ -11,12 +11,12 @@
 import type { Uuid } from '../../../base/uuid.ts';
 import { ErrorCode, isRetriable } from '../../../protocol/error-codes.ts';
 import type { ProduceRequestPartitionProduceData } from '../../../protocol/generated/produce.ts';
+import { mayBeKafkaJsBatch } from '../../../protocol/libraries/client-signatures.ts';
 import {
   baseSequence,
   HEADER_SIZE_BYTES,
   hasProducerId,
   isTransactional,
-  partitionLeaderEpoch,
   producerEpoch,
   producerId,
   recordCount,
@@ -33,8 +33,6 @@ const KEPT_MS = 300_000;
 const STALE_METADATA_MS = 300_000;
 /** If another broker has led for this long after a refusal, the producer may have completed its retry there. */
 const REDIRECT_MS = 1000;
-/** The last Produce version of KafkaJS. */
-const KAFKAJS_PRODUCE_VERSION = 7;
 const ENTRIES_MAX = 10_000;
 const TOPIC_LENGTH_MAX = 249;
 
@@ -163,12 +161,7 @@ function mayFollowBatchElsewhere(
   nowMs: number,
 ): boolean {
   if (baseSequence(batch, 0) <= 0 || nowMs - otherLeaderUntilMs >= STALE_METADATA_MS) return false;
-  // KafkaJS does not name its software (KIP-511). It writes 0 as a batch's leader epoch, where Java writes -1.
-  const mayBeKafkaJs =
-    apiVersion <= KAFKAJS_PRODUCE_VERSION &&
-    requester.clientSoftwareName === '' &&
-    partitionLeaderEpoch(batch, 0) === 0;
-  return !mayBeKafkaJs;
+  return !mayBeKafkaJsBatch(requester.clientSoftwareName, apiVersion, batch);
 }
 
 /** Records the arrival of a later batch. Returns false if it is the lowest one, and the refused one was given up. */

@@ -12,6 +12,7 @@ import { isApplication } from '../../../protocol/client-kind.ts';
 import type { FetchRequest } from '../../../protocol/generated/fetch.ts';
 import type { ListOffsetsRequest } from '../../../protocol/generated/list-offsets.ts';
 import type { OffsetCommitRequest } from '../../../protocol/generated/offset-commit.ts';
+import { hasTrait } from '../../../protocol/libraries/known-clients.ts';
 import { EARLIEST_TIMESTAMP } from '../../../protocol/list-offsets-timestamps.ts';
 import { partitionNameOf, type TopicFields } from '../../audit/watch.ts';
 import { findMemberships, type Membership } from '../../faults/events/event-targets.ts';
@@ -20,7 +21,6 @@ import {
   partitionsOf,
   type SeenRequest,
 } from '../../faults/seen-request.ts';
-import { hasTrait } from '../../verdict/clients.ts';
 import { isEagerAssignor } from '../../verdict/faults/assignors.ts';
 import type { ApplicationKind, ApplicationPlan } from '../../verdict/faults/chaos-kinds.ts';
 import { BATCH_MS, scopeOf, VARIANTS } from '../../verdict/faults/fault.ts';

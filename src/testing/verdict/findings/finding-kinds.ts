@@ -5,7 +5,10 @@ import {
   formatName,
   formatPartition,
 } from '../../../broker/core/why/formatting.ts';
-import { type ClientLibrary, findDefaultIdOrigin } from '../clients.ts';
+import {
+  type ClientLibrary,
+  findDefaultIdOrigin,
+} from '../../../protocol/libraries/known-clients.ts';
 import type { Ranges } from '../offset-ranges.ts';
 import { fixOf } from './fixes.ts';
 import type { AuditFinding, AuditKind } from './report-types.ts';

@@ -1,6 +1,10 @@
 /** The fix of each kind of finding, in the terms of the client's library. */
 
-import { type ClientLibrary, type Terms, termsOf } from '../clients.ts';
+import {
+  type ClientLibrary,
+  type Terms,
+  termsOf,
+} from '../../../protocol/libraries/known-clients.ts';
 import type { AuditKind } from './report-types.ts';
 
 const NEXT_OFFSET = 'Commit the offset of the last processed record plus one';

@@ -1,6 +1,6 @@
 /** Collects the facts that the verdict table asks for. It decides nothing. */
 
-import { hasTrait } from '../clients.ts';
+import { hasTrait } from '../../../protocol/libraries/known-clients.ts';
 import { type Fault, timingOf } from '../faults/fault.ts';
 import type { ChaosFault } from '../faults/fault-text.ts';
 import type { AuditFinding } from '../findings/report-types.ts';

@@ -1,6 +1,10 @@
 /** Recognizes the library behind each client id, so that a fix names that library's settings. */
 import { RecentItems } from '../../../base/collections/recent-items.ts';
-import { type ClientLibrary, findUnnamedLibrary, libraryNamed } from '../clients.ts';
+import {
+  type ClientLibrary,
+  findUnnamedLibrary,
+  libraryNamed,
+} from '../../../protocol/libraries/known-clients.ts';
 
 const CLIENT_IDS_MAX = 10_000;
 

@@ -1,5 +1,5 @@
 /** What the application has written, read and committed on one broker, in the order of first appearance. */
-import type { ClientLibrary } from '../clients.ts';
+import type { ClientLibrary } from '../../../protocol/libraries/known-clients.ts';
 import type { TimelineStep } from './timeline.ts';
 
 /** The writes of one client id to one topic. */

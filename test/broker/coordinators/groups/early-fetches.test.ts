@@ -1,4 +1,4 @@
-/** `odradek.fetch.early.response` on a simulated broker with a test broker's faults, in virtual time. */
+/** `odradek.fetch.early.response=true` on a simulated broker with a test broker's faults, in virtual time. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -158,7 +158,7 @@ describe("a member's empty Fetch", () => {
     expect(waitsMs.at(-1)).toBe(MAX_WAIT_MS);
   });
 
-  it('waits 50 ms again on every connection of a member that has received a record', () => {
+  it('waits 50 ms again only on the connection that has received a record', () => {
     const scene = new Scene();
     new NamedClient(scene.sim, 'modern').heartbeat('shipping', 0, ['orders']);
     const fetchers = [scene.fetcher('modern', 0), scene.fetcher('modern', 1)];
@@ -168,7 +168,8 @@ describe("a member's empty Fetch", () => {
       scene.produce(0);
       scene.run(200);
     }
-    for (const { waitsMs } of fetchers) expect(waitsMs.at(-2)).toBe(50);
+    expect(fetchers[0]!.waitsMs.at(-2)).toBe(50);
+    expect(fetchers[1]!.waitsMs.at(-1)).toBeGreaterThan(800);
   });
 
   it('is answered early although the member has left meanwhile, but its next one is not', () => {
@@ -186,6 +187,37 @@ describe("a member's empty Fetch", () => {
     const fetchers = [scene.fetcher(), scene.fetcher()];
     scene.run(120);
     for (const { waitsMs } of fetchers) expect(waitsMs).toEqual([50, 50]);
+  });
+
+  it.each(['stopped fetching', 'disconnected'])(
+    'is answered early again after a second reader has %s',
+    (how) => {
+      const scene = new Scene();
+      const [member, other] = [scene.fetcher(), scene.fetcher()];
+      scene.run(100);
+      other.isBusy = true;
+      if (how === 'disconnected') other.client.connection.cut();
+      scene.run(MAX_WAIT_MS + 500);
+      expect(member.waitsMs).toEqual([MAX_WAIT_MS, MAX_WAIT_MS / 10]);
+    },
+  );
+
+  it('makes the broker look up no more requests and groups among 40 groups with one client id than among 2', () => {
+    const [few, many] = [2, 40].map((groupCount) => {
+      const scene = new Scene();
+      for (let index = 1; index < groupCount; index++) scene.join(`group-${index}`);
+      const fetchers = Array.from({ length: groupCount }, () => scene.fetcher());
+      scene.run(10);
+      scene.join('late');
+      const { connections, groups } = scene.sim.broker;
+      const findSlot = vi.spyOn(connections, 'findSlot');
+      const assignedMembers = vi.spyOn(groups, 'assignedMembers');
+      scene.run(110);
+      for (const { waitsMs } of fetchers) expect(waitsMs).toEqual([50, 50]);
+      expect(assignedMembers.mock.calls).toEqual([['late']]);
+      return findSlot.mock.calls.length / groupCount;
+    });
+    expect(many).toBeLessThanOrEqual(few!);
   });
 
   it('is not affected by a jump of the wall clock', () => {

@@ -1,4 +1,15 @@
-/** What the audit and the faults know about each client library. No other file decides anything by a library's name. */
+/** What the broker, the audit and the faults know about each client library. No other file decides by a library's name. */
+import {
+  type FetchEvidence,
+  type Joined,
+  type JoinProtocol,
+  KAFKA_GO,
+  KAFKA_GO_HANDSHAKE,
+  KAFKAJS,
+  KAFKAJS_HANDSHAKE,
+  SARAMA,
+  type Signature,
+} from './client-signatures.ts';
 
 export type ClientLibrary =
   | 'java'
@@ -11,8 +22,17 @@ export type ClientLibrary =
   | 'sarama'
   | 'kafka-go';
 
-/** A behavior that is not the application's fault, and that a fault or a verdict must allow for. */
+/** A behavior that is not the application's fault, and that the broker, a fault or a verdict must allow for. */
 type Trait =
+  /**
+   * Its group consumer cannot close while a Fetch is pending, and only fetches again after an empty response. Read a
+   * library's source before you add this: some take that response for the end of the data, or count the responses.
+   */
+  | 'gainsFromEarlyResponses'
+  /** It has a connection for each partition, and logs each empty Fetch response. */
+  | 'logsEmptyResponses'
+  /** It can join a group before it has its topics' metadata. */
+  | 'joinsWithoutMetadata'
   /** It hands out buffered records of a revoked partition. The commit of such a record causes only duplicates. */
   | 'keepsRevokedRecords'
   /** In a rebalance, it discards a batch that it is still collecting for the application. */
@@ -27,6 +47,8 @@ type Row = {
   readonly pattern: RegExp;
   /** Recognizes a library that reports no software name, by the version of its first ApiVersions request. */
   readonly isUnnamed?: (version: number, clientId: string) => boolean;
+  /** Recognizes the library's group consumer if it reports no software name. */
+  readonly signature?: Signature;
   /** The default client ids that do not name the library, each with the name to show. */
   readonly defaultIds?: readonly (readonly [RegExp, string])[];
   readonly traits?: readonly Trait[];
@@ -75,6 +97,7 @@ const CLIENTS: Readonly<Record<ClientLibrary, Row>> = {
       [/^producer-\d+$/, "Java's KafkaProducer"],
       [/^consumer-.*-\d+$/, "Java's KafkaConsumer"],
     ],
+    traits: ['gainsFromEarlyResponses'],
     terms: {
       revocation: 'in onPartitionsRevoked',
       sendResult: 'Check the future or the callback of every send()',
@@ -94,7 +117,9 @@ const CLIENTS: Readonly<Record<ClientLibrary, Row>> = {
   },
   kafkajs: {
     pattern: /^kafkajs$/,
-    isUnnamed: (version) => version === 2,
+    isUnnamed: (version) => version === KAFKAJS_HANDSHAKE,
+    signature: KAFKAJS,
+    traits: ['gainsFromEarlyResponses'],
     terms: {
       earliest: 'fromBeginning: true',
       allAcks: 'acks: -1',
@@ -112,7 +137,7 @@ const CLIENTS: Readonly<Record<ClientLibrary, Row>> = {
   },
   python: {
     pattern: /^kafka-python/,
-    traits: ['keepsPositions'],
+    traits: ['keepsPositions', 'joinsWithoutMetadata'],
     terms: PYTHON,
   },
   aiokafka: {
@@ -152,6 +177,8 @@ const CLIENTS: Readonly<Record<ClientLibrary, Row>> = {
   },
   sarama: {
     pattern: /^sarama$/,
+    signature: SARAMA,
+    traits: ['gainsFromEarlyResponses'],
     terms: {
       earliest: 'Consumer.Offsets.Initial = OffsetOldest',
       allAcks: 'Producer.RequiredAcks = WaitForAll',
@@ -165,8 +192,9 @@ const CLIENTS: Readonly<Record<ClientLibrary, Row>> = {
   'kafka-go': {
     pattern: /segmentio\/kafka-go/,
     // Its Writer is the only common client that has no id by default.
-    isUnnamed: (version, clientId) => version === 0 && clientId === '',
-    traits: ['keepsRevokedRecords'],
+    isUnnamed: (version, clientId) => version === KAFKA_GO_HANDSHAKE && clientId === '',
+    signature: KAFKA_GO,
+    traits: ['keepsRevokedRecords', 'gainsFromEarlyResponses', 'logsEmptyResponses'],
     terms: {
       earliest: 'StartOffset: FirstOffset',
       allAcks: 'RequiredAcks: RequireAll',
@@ -189,6 +217,27 @@ export function libraryNamed(name: string): ClientLibrary | null {
 /** Returns the library that begins with this version of ApiVersions, among those that report no software name. */
 export function findUnnamedLibrary(version: number, clientId: string): ClientLibrary | null {
   return LIBRARIES.find((it) => CLIENTS[it].isUnnamed?.(version, clientId)) ?? null;
+}
+
+/** Returns the library whose signature fits a JoinGroup. This is only half of the evidence for `findFetchingLibrary`. */
+export function findJoiningLibrary(protocols: readonly JoinProtocol[]): ClientLibrary | null {
+  return (
+    LIBRARIES.find((it) =>
+      protocols.some((protocol) => CLIENTS[it].signature?.matchesJoin(protocol)),
+    ) ?? null
+  );
+}
+
+/**
+ * Returns the library that has sent a group member's Fetch, or null if it is unknown. The client id is no evidence,
+ * because applications choose it.
+ */
+export function findFetchingLibrary(
+  fetch: FetchEvidence,
+  joinedAs: (library: ClientLibrary) => Joined,
+): ClientLibrary | null {
+  if (fetch.softwareName !== '') return libraryNamed(fetch.softwareName);
+  return LIBRARIES.find((it) => CLIENTS[it].signature?.matchesFetch(fetch, joinedAs(it))) ?? null;
 }
 
 /** Names the library behind a default client id that does not name it. Returns null for any other id. */
