@@ -56,6 +56,7 @@ const WITHOUT_DATA = [
   'consumer-restart',
   'waits',
   'idle-consumers',
+  'shared-client-id',
   'checksums',
   'tests',
   'snapshots',
@@ -77,7 +78,14 @@ const OF_TWO = [
   ...['cluster', 'replicated', 'transactions', 'metadata', 'disk', 'tls', 'share', 'tiered'],
 ];
 /** These benchmarks can compare two Odradek builds. */
-const OF_TWO_BUILDS = [...OF_TWO, 'beside', 'stalls', 'waits', 'idle-consumers'];
+const OF_TWO_BUILDS = [
+  ...OF_TWO,
+  'beside',
+  'stalls',
+  'waits',
+  'idle-consumers',
+  'shared-client-id',
+];
 /** These benchmarks take the words after their name as arguments. */
 const WITH_ARGUMENT = ['profile', 'guard'];
 

@@ -27,7 +27,7 @@ function add(report, period, [early, whole], goal) {
 export async function run(bench) {
   const report = bench.report('idle-consumers', 'ten idle consumers', ['odradek']);
   const brokers = [
-    await bench.start('odradek', { configs: { 'odradek.fetch.early.response': 'true' } }),
+    await bench.start('odradek', { configs: { 'odradek.fetch.early.response': 'auto' } }),
     await bench.start(bench.kinds.includes('other') ? 'other' : 'odradek'),
   ];
   const all = brokers.map(({ bootstrap }) => new Consumers(bootstrap, CLIENTS));

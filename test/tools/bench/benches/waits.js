@@ -1,15 +1,30 @@
 // Measures an ordinary test with each of eight clients and their default settings: create a topic, receive a record in
-// a new group, and close. Each broker has the defaults with which a developer starts it.
+// a new group, and close. Each broker has the defaults with which a developer starts it. Odradek must recognize
+// a library to shorten its wait, so each test also runs with a client id that all libraries share.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { usualLauncher } from '../broker.js';
 import { driverPath } from '../load.js';
 import { kindNames } from '../report.js';
 import { startServer } from '../server.js';
-import { CLIENTS, Consumers } from '../waits/consumers.js';
+import { CLIENTS, Consumers, OLDER_SARAMA } from '../waits/consumers.js';
 
 /** A test that takes longer is only waiting, so the next one starts beside it. */
 const STAGGER_MS = 500;
 const KAFKA_DEFAULTS = { 'group.initial.rebalance.delay.ms': '3000' };
+const LIBRARIES = [...CLIENTS, OLDER_SARAMA];
+const withId = (client) => `${client} with a client id`;
+/** The library and the client id of each test, by its label. */
+const TESTS = new Map([
+  ...LIBRARIES.map((client) => [client, [client]]),
+  ...LIBRARIES.map((client) => [withId(client), [client, 'shop']]),
+]);
+const WITH_OLDER_SARAMA = CLIENTS.map((client) => (client === 'Sarama' ? OLDER_SARAMA : client));
+const SUMS = {
+  'all eight clients': CLIENTS,
+  'all eight with a client id': CLIENTS.map(withId),
+  [`all eight with ${OLDER_SARAMA}`]: WITH_OLDER_SARAMA,
+  [`all eight with ${OLDER_SARAMA} and a client id`]: WITH_OLDER_SARAMA.map(withId),
+};
 
 async function openBroker(bench, kind) {
   if (kind === 'kafka') {
@@ -25,19 +40,19 @@ async function openBroker(bench, kind) {
   return { address: lines.address.text, stop };
 }
 
-/** Resolves to the milliseconds of each round, by client. A client that fails its warm-up is left out. */
+/** Resolves to the milliseconds of each round, by label. A test that fails its warm-up is left out. */
 async function measure(consumers, rounds) {
-  const warmUps = await Promise.all(CLIENTS.map((client) => consumers.test(client)));
-  const clients = CLIENTS.filter((_, index) => Number.isFinite(warmUps[index]));
-  const tests = new Map(clients.map((client) => [client, []]));
+  const warmUps = await Promise.all([...TESTS.values()].map((it) => consumers.test(...it)));
+  const labels = [...TESTS.keys()].filter((_, index) => Number.isFinite(warmUps[index]));
+  const tests = new Map(labels.map((label) => [label, []]));
   for (let round = 0; round < rounds; round++) {
-    for (const [client, own] of tests) {
-      own.push(consumers.test(client));
+    for (const [label, own] of tests) {
+      own.push(consumers.test(...TESTS.get(label)));
       await Promise.race([own.at(-1), sleep(STAGGER_MS)]);
     }
   }
   const times = new Map();
-  for (const [client, own] of tests) times.set(client, await Promise.all(own));
+  for (const [label, own] of tests) times.set(label, await Promise.all(own));
   return times;
 }
 
@@ -64,7 +79,7 @@ export async function run(bench) {
   for (const kind of kinds.toReversed()) {
     bench.progress(kind);
     const broker = await openBroker(bench, kind);
-    const consumers = new Consumers(broker.address, CLIENTS);
+    const consumers = new Consumers(broker.address, LIBRARIES);
     try {
       timesByKind.set(kind, await measure(consumers, bench.rounds(5)));
     } finally {
@@ -73,21 +88,15 @@ export async function run(bench) {
     }
   }
   for (const [kind, times] of timesByKind) {
-    for (const client of CLIENTS) {
+    for (const client of TESTS.keys()) {
       if (!times.has(client)) report.note(`${client} does not finish on ${kindNames[kind]}.`);
       for (const ms of times.get(client) ?? []) report.add(kind, client, 'ms', ms);
     }
-    if (kind !== 'kfake')
-      addSum(
-        report,
-        kind,
-        'all eight clients',
-        times,
-        CLIENTS,
-        kinds.includes('other') ? 1 : 0.066,
-      );
+    if (kind === 'kfake') continue;
+    for (const [label, clients] of Object.entries(SUMS))
+      addSum(report, kind, label, times, clients, kinds.includes('other') ? 1 : 0.066);
   }
-  const onKfake = [...(timesByKind.get('kfake')?.keys() ?? [])];
+  const onKfake = CLIENTS.filter((client) => timesByKind.get('kfake')?.has(client));
   for (const kind of onKfake.length === 0 ? [] : ['odradek', 'kfake'])
     addSum(report, kind, 'all clients that finish on kfake', timesByKind.get(kind), onKfake, 0.2);
   report.note('A test creates a topic, receives a record in a new group, and closes its clients.');

@@ -16,9 +16,9 @@ import org.apache.kafka.common.serialization.StringSerializer;
 public class Consumers {
   public static void main(String[] args) {
     new BufferedReader(new InputStreamReader(System.in)).lines().forEach(line -> new Thread(() -> {
-      String[] words = line.split(" ");
+      String[] words = line.split(" ", -1);
       try {
-        run(words[0], words[2], words[3]);
+        run(words[0], words[2], words[3], words[4]);
       } catch (Exception error) {
         System.err.println(error);
         System.out.println(words[3] + " NaN");
@@ -27,7 +27,7 @@ public class Consumers {
     System.exit(0);
   }
 
-  static void run(String action, String address, String topic) throws Exception {
+  static void run(String action, String address, String topic, String id) throws Exception {
     long startNs = System.nanoTime();
     Map<String, Object> config = Map.of("bootstrap.servers", address);
     try (var admin = Admin.create(config)) {
@@ -35,7 +35,7 @@ public class Consumers {
     }
     var got = new AtomicBoolean();
     var stop = new AtomicBoolean();
-    var consumer = new Thread(() -> consume(address, topic, got, stop));
+    var consumer = new Thread(() -> consume(address, topic, id, got, stop));
     try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
       consumer.start();
       while (!got.get()) {
@@ -49,8 +49,9 @@ public class Consumers {
     System.out.println(topic + " " + (System.nanoTime() - startNs) / 1e6);
   }
 
-  static void consume(String address, String topic, AtomicBoolean got, AtomicBoolean stop) {
-    Map<String, Object> config = Map.of("bootstrap.servers", address, "group.id", topic, "auto.offset.reset", "earliest");
+  static void consume(String address, String topic, String id, AtomicBoolean got, AtomicBoolean stop) {
+    Map<String, Object> config =
+        Map.of("bootstrap.servers", address, "client.id", id, "group.id", topic, "auto.offset.reset", "earliest");
     try (var consumer = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
       consumer.subscribe(List.of(topic));
       while (!stop.get()) if (!consumer.poll(Duration.ofMillis(20)).isEmpty()) got.set(true);

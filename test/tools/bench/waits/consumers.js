@@ -1,5 +1,6 @@
 // Runs the programs that drive each Kafka client with its default settings. A program reads lines of
-// `ACTION CLIENT ADDRESS TOPIC`, handles them concurrently, and prints a line that begins with the topic for each.
+// `ACTION CLIENT ADDRESS TOPIC CLIENT_ID`, handles them concurrently, and prints a line that begins with the topic for each.
+// An empty client id means the library's default.
 //
 // Both actions create the topic with two partitions, start a consumer in a new group, and produce until it has a record.
 // `idle` then leaves the consumer running. `test` closes it, and also prints the milliseconds that all this has taken.
@@ -25,6 +26,7 @@ function pythonPath() {
 const node = () => [process.execPath, join(here, 'kafkajs.js')];
 const python = () => [pythonPath(), join(here, 'consumers.py')];
 const go = () => [driverPath('waits')];
+const olderGo = () => [driverPath('waits@sarama-1.43')];
 const java = () => [
   'java',
   '-Xmx256m',
@@ -33,6 +35,9 @@ const java = () => [
   classPath(),
   join(here, 'Consumers.java'),
 ];
+
+/** With its default settings, this release sends no ApiVersions request, and so reports no name. */
+export const OLDER_SARAMA = 'Sarama 1.43';
 
 const COMMAND_BY_CLIENT = {
   KafkaJS: node,
@@ -43,9 +48,10 @@ const COMMAND_BY_CLIENT = {
   'kafka-go': go,
   'franz-go': go,
   Java: java,
+  [OLDER_SARAMA]: olderGo,
 };
 
-export const CLIENTS = Object.keys(COMMAND_BY_CLIENT);
+export const CLIENTS = Object.keys(COMMAND_BY_CLIENT).filter((it) => it !== OLDER_SARAMA);
 
 let topicCount = 0;
 
@@ -59,12 +65,12 @@ export class Consumers {
   }
 
   /** Resolves to the test's milliseconds, or to NaN if the client does not finish. */
-  async test(client) {
-    return Number(await this.ask('test', client));
+  async test(client, clientId) {
+    return Number(await this.ask('test', client, clientId));
   }
 
-  async idle(client) {
-    if (Number.isNaN(Number(await this.ask('idle', client))))
+  async idle(client, clientId) {
+    if (Number.isNaN(Number(await this.ask('idle', client, clientId))))
       throw new Error(`${client} got no record`);
   }
 
@@ -72,11 +78,12 @@ export class Consumers {
     for (const program of this.programByCommand.values()) program.kill('SIGKILL');
   }
 
-  ask(action, client) {
+  ask(action, client, clientId = '') {
+    const [library] = client.split(' ');
     const topic = `waits-${topicCount++}`;
     this.programByCommand
       .get(COMMAND_BY_CLIENT[client])
-      .stdin.write(`${action} ${client} ${this.address} ${topic}\n`);
+      .stdin.write(`${action} ${library} ${this.address} ${topic} ${clientId}\n`);
     return new Promise((resolve) => {
       this.resolveByTopic.set(topic, resolve);
       setTimeout(resolve, TIMEOUT_MS).unref();

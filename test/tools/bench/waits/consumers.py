@@ -12,9 +12,9 @@ import confluent_kafka.admin
 import kafka
 
 
-def with_confluent(address, topic, got, stop):
+def with_confluent(address, topic, client_id, got, stop):
     config = {"bootstrap.servers": address, "group.id": topic, "auto.offset.reset": "earliest"}
-    consumer = confluent_kafka.Consumer(config)
+    consumer = confluent_kafka.Consumer(config | ({"client.id": client_id} if client_id else {}))
     consumer.subscribe([topic])
     while not stop.is_set():
         if consumer.poll(0.02):
@@ -22,10 +22,14 @@ def with_confluent(address, topic, got, stop):
     consumer.close()
 
 
-def with_aiokafka(address, topic, got, stop):
+def options_of(address, topic, client_id):
+    options = {"bootstrap_servers": address, "group_id": topic, "auto_offset_reset": "earliest"}
+    return options | ({"client_id": client_id} if client_id else {})
+
+
+def with_aiokafka(address, topic, client_id, got, stop):
     async def consume():
-        options = {"bootstrap_servers": address, "group_id": topic, "auto_offset_reset": "earliest"}
-        async with aiokafka.AIOKafkaConsumer(topic, **options) as consumer:
+        async with aiokafka.AIOKafkaConsumer(topic, **options_of(address, topic, client_id)) as consumer:
             while not stop.is_set():
                 if await consumer.getmany(timeout_ms=20):
                     got.set()
@@ -33,8 +37,8 @@ def with_aiokafka(address, topic, got, stop):
     asyncio.run(consume())
 
 
-def with_kafka_python(address, topic, got, stop):
-    consumer = kafka.KafkaConsumer(topic, bootstrap_servers=address, group_id=topic, auto_offset_reset="earliest")
+def with_kafka_python(address, topic, client_id, got, stop):
+    consumer = kafka.KafkaConsumer(topic, **options_of(address, topic, client_id))
     while not stop.is_set():
         # The client can hang if a shorter poll times out during the join.
         if consumer.poll(200):
@@ -51,12 +55,12 @@ def clients_of(address):
     return confluent_kafka.admin.AdminClient(config), confluent_kafka.Producer(config)
 
 
-def run(action, client, address, topic):
+def run(action, client, address, topic, client_id=""):
     admin, producer = clients_of(address)
     start = time.perf_counter()
     admin.create_topics([confluent_kafka.admin.NewTopic(topic, 2)])[topic].result()
     got, stop = threading.Event(), threading.Event()
-    consumer = threading.Thread(target=CONSUMERS[client], args=(address, topic, got, stop), daemon=True)
+    consumer = threading.Thread(target=CONSUMERS[client], args=(address, topic, client_id, got, stop), daemon=True)
     consumer.start()
     while not got.is_set():
         for partition in 0, 1:

@@ -3,9 +3,13 @@ import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
 
-async function run([action, , address, topic]) {
+async function run([action, , address, topic, id]) {
   const startMs = performance.now();
-  const kafka = new Kafka({ brokers: [address], logLevel: logLevel.NOTHING });
+  const kafka = new Kafka({
+    clientId: id || undefined,
+    brokers: [address],
+    logLevel: logLevel.NOTHING,
+  });
   const admin = kafka.admin();
   // KafkaJS's own wait fails if Apache Kafka does not list the new topic at once.
   await admin.createTopics({ topics: [{ topic, numPartitions: 2 }], waitForLeaders: false });

@@ -3,6 +3,7 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -17,7 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-var consumers = map[string]func(ctx context.Context, address, topic string, got *atomic.Bool){
+var consumers = map[string]func(ctx context.Context, address, topic, id string, got *atomic.Bool){
 	"Sarama":   withSarama,
 	"kafka-go": withKafkaGo,
 	"franz-go": withFranz,
@@ -25,12 +26,12 @@ var consumers = map[string]func(ctx context.Context, address, topic string, got 
 
 func main() {
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
-		words := strings.Fields(lines.Text())
-		go run(words[0], words[1], words[2], words[3])
+		words := strings.Split(lines.Text(), " ")
+		go run(words[0], words[1], words[2], words[3], words[4])
 	}
 }
 
-func run(action, client, address, topic string) {
+func run(action, client, address, topic, id string) {
 	start := time.Now()
 	ctx, stop := context.WithCancel(context.Background())
 	defer stop()
@@ -38,7 +39,7 @@ func run(action, client, address, topic string) {
 	must(kadm.NewClient(producer).CreateTopic(ctx, 2, 1, nil, topic))
 	var got atomic.Bool
 	var consumer sync.WaitGroup
-	consumer.Go(func() { consumers[client](ctx, address, topic, &got) })
+	consumer.Go(func() { consumers[client](ctx, address, topic, id, &got) })
 	for !got.Load() {
 		producer.ProduceSync(ctx, &kgo.Record{Topic: topic, Partition: 0}, &kgo.Record{Topic: topic, Partition: 1})
 		time.Sleep(50 * time.Millisecond)
@@ -64,8 +65,9 @@ func (h handler) ConsumeClaim(session sarama.ConsumerGroupSession, claim sarama.
 	return nil
 }
 
-func withSarama(ctx context.Context, address, topic string, got *atomic.Bool) {
+func withSarama(ctx context.Context, address, topic, id string, got *atomic.Bool) {
 	config := sarama.NewConfig()
+	config.ClientID = cmp.Or(id, config.ClientID)
 	config.Consumer.Offsets.Initial = sarama.OffsetOldest
 	group := must(sarama.NewConsumerGroup([]string{address}, topic, config))
 	defer group.Close()
@@ -74,8 +76,10 @@ func withSarama(ctx context.Context, address, topic string, got *atomic.Bool) {
 	}
 }
 
-func withKafkaGo(ctx context.Context, address, topic string, got *atomic.Bool) {
-	reader := kafkago.NewReader(kafkago.ReaderConfig{Brokers: []string{address}, GroupID: topic, Topic: topic})
+func withKafkaGo(ctx context.Context, address, topic, id string, got *atomic.Bool) {
+	dialer := *kafkago.DefaultDialer
+	dialer.ClientID = id
+	reader := kafkago.NewReader(kafkago.ReaderConfig{Brokers: []string{address}, GroupID: topic, Topic: topic, Dialer: &dialer})
 	defer reader.Close()
 	for ctx.Err() == nil {
 		if _, err := reader.ReadMessage(ctx); err == nil {
@@ -84,8 +88,12 @@ func withKafkaGo(ctx context.Context, address, topic string, got *atomic.Bool) {
 	}
 }
 
-func withFranz(ctx context.Context, address, topic string, got *atomic.Bool) {
-	client := must(kgo.NewClient(kgo.SeedBrokers(address), kgo.ConsumerGroup(topic), kgo.ConsumeTopics(topic)))
+func withFranz(ctx context.Context, address, topic, id string, got *atomic.Bool) {
+	options := []kgo.Opt{kgo.SeedBrokers(address), kgo.ConsumerGroup(topic), kgo.ConsumeTopics(topic)}
+	if id != "" {
+		options = append(options, kgo.ClientID(id))
+	}
+	client := must(kgo.NewClient(options...))
 	defer client.Close()
 	for ctx.Err() == nil {
 		if client.PollFetches(ctx).NumRecords() > 0 {
