@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { until } from '../../../support/until.js';
 import { CommandProgram, decodeWord } from '../command-program.js';
-import { javaProgram } from '../suites.js';
+import { javaProgram } from '../installed.js';
 import { startTimeoutMs } from '../target.js';
 import { PERMANENT, WORKLOADS } from './workloads.js';
 
