@@ -7,7 +7,7 @@ import { Client } from '../../src/client/client.ts';
 import { GroupMember } from '../../src/client/group/group-member.ts';
 import { ShareMember } from '../../src/client/share/share-member.ts';
 import { type Broker, startBroker } from '../../src/index.ts';
-import { findFreePorts } from '../../src/platform/net/free-ports.ts';
+import { freePort, freePorts } from '../support/free-port.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { runCommand } from './run-command.ts';
 
@@ -104,7 +104,7 @@ describe('the smaller tools', () => {
   });
 
   it('kafka-broker-api-versions reports an unreachable broker, and succeeds', async () => {
-    const [port, nowhere] = await findFreePorts('127.0.0.1', 2);
+    const [port, nowhere] = await freePorts(2);
     const config = { 'advertised.listeners': `PLAINTEXT://127.0.0.1:${nowhere}` };
     const hidden = await startBroker({ port: port!, memory: true, config });
     try {
@@ -213,7 +213,7 @@ describe('the smaller tools', () => {
 });
 
 it('kafka-configs, kafka-acls and kafka-cluster work with --bootstrap-controller', async () => {
-  const [port] = await findFreePorts('127.0.0.1', 1);
+  const port = await freePort();
   const own = await startBroker({
     config: {
       'process.roles': 'broker,controller',

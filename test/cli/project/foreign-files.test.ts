@@ -15,11 +15,11 @@ import { type StartBrokerOptions, startBroker } from '../../../src/index.ts';
 import { installPackages } from '../../../src/install/install-packages.ts';
 import type { PackageRegistry } from '../../../src/install/package-registry.ts';
 import { installJars } from '../../../src/platform/java/jar-directory.ts';
-import { findFreePorts } from '../../../src/platform/net/free-ports.ts';
 import { openSecurity } from '../../../src/start/security/security.ts';
 import { StateDirectory } from '../../../src/streams/runtime/state-directory.ts';
 import { startTestBroker, startTestCluster } from '../../../src/testing/index.ts';
 import { recordingPath, removeRecording } from '../../../src/testing/vitest/test-recording.ts';
+import { freePort } from '../../support/free-port.js';
 import { waitUntil } from '../../support/progress.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { buildProgram, killAll, Program } from '../program-process.ts';
@@ -99,7 +99,7 @@ function damage(path: string): void {
 }
 
 async function composeFile(): Promise<void> {
-  const [port] = await findFreePorts('localhost', 1);
+  const port = await freePort();
   const kafka = { image: 'apache/kafka', ports: [`${port}:9092`] };
   const command = '/opt/kafka/bin/kafka-topics.sh --bootstrap-server kafka:9092 --list';
   const services = {

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { startBroker } from '../../../src/index.ts';
-import { findFreePorts } from '../../../src/platform/net/free-ports.ts';
+import { freePort, freePorts } from '../../support/free-port.js';
 import { waitUntil } from '../../support/progress.ts';
 import { TcpClient } from '../../support/tcp-client.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
@@ -62,7 +62,7 @@ beforeEach(async () => {
   root = join(temporary, 'shop');
   subfolder = join(root, 'src');
   for (const it of [subfolder, join(root, '.git')]) mkdirSync(it, { recursive: true });
-  const [closed] = await findFreePorts('127.0.0.1', 1);
+  const closed = await freePort();
   redirects = { 9092: closed!, 9644: closed!, 8081: closed! };
 });
 afterEach(async () => {
@@ -148,7 +148,7 @@ it('restart keeps the addresses, the variables and the data, and --fresh deletes
 
 it('a restart leaves the broker running after a mistake in its files, or else says how to get it back', async () => {
   const write = (text: string) => writeFileSync(join(root, 'broker.properties'), text);
-  const [port] = await findFreePorts('127.0.0.1', 1);
+  const port = await freePort();
   write(
     `config.providers=env\nconfig.providers.env.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider\nnum.partitions=\${env:COUNT}`,
   );
@@ -229,7 +229,7 @@ it('the command that startup suggests quotes a path with a space', async () => {
 });
 
 it("a client command uses the project's broker, or says that it uses the one on 9092", async () => {
-  const [port] = await findFreePorts('127.0.0.1', 1);
+  const port = await freePort();
   const args = ['start', '--memory', `--port=${port}`, '--topic=ours'];
   await new Program(args, { cwd: root, env: environment() }).serving();
   expect(await odradek('topics list')).toEqual({
@@ -252,7 +252,7 @@ it("a client command uses the project's broker, or says that it uses the one on 
 it.each([9092, 19092])(
   "a client command finds the project's broker that advertises kafka:%i, and says where that address is from",
   async (port) => {
-    redirects[port] = (await findFreePorts('127.0.0.1', 1))[0]!;
+    redirects[port] = await freePort();
     await detach(
       `--memory --topic ours --host 0.0.0.0 --port ${port} -o advertised.listeners=PLAINTEXT://kafka:${port}`,
       { REDIRECTS_SERVERS: 'true' },
@@ -292,7 +292,7 @@ it.each([
 });
 
 it('one error names every taken port with its option, including one that could still be bound', async () => {
-  const [bindable] = await findFreePorts('127.0.0.1', 1);
+  const bindable = await freePort();
   // As on macOS beside a server on all interfaces: the bind succeeds, and so does a connection.
   redirects[bindable!] = await takePort();
   const [admin, registry] = [await takePort(), await takePort()];
@@ -307,7 +307,7 @@ it('one error names every taken port with its option, including one that could s
 });
 
 it('--docker gives clients on the host and in containers an address each, and says what it exposes', async () => {
-  const [port, docker, registry] = await findFreePorts('127.0.0.1', 3);
+  const [port, docker, registry] = await freePorts(3);
   expect(
     await detach(`--memory --port ${port} --docker ${docker} --schema-registry ${registry}`),
   ).toMatchObject({
