@@ -55,10 +55,10 @@ export const KAFKAJS: Signature = {
 };
 
 export const SARAMA: Signature = {
-  matchesJoin: ({ name, metadata }) =>
+  // Without user data, Sarama sends null where most libraries send no bytes.
+  matchesJoin: ({ metadata }) =>
     hasVersion(metadata, 0) &&
-    (name === 'sticky' ||
-      tryDecodeEmbedded(metadata, readConsumerProtocolSubscription)?.userData === null),
+    tryDecodeEmbedded(metadata, readConsumerProtocolSubscription)?.userData?.length !== 0,
   matchesFetch: (fetch, joined) =>
     joined !== 'none' &&
     fetch.handshake === null &&

@@ -34,7 +34,7 @@ import type { GroupHost } from './group-host.ts';
 import { WaitingReaders } from './waiting-readers.ts';
 
 const WAIT_MS_MIN = 50;
-/** The least wait of a library that logs empty responses rises to this, as if its connection had received no records. */
+/** Replaces `WAIT_MS_MIN` for a library that logs empty responses. It is phased in, so a short test still closes at once. */
 const LOGGED_WAIT_MS_MIN = 200;
 /** A connection waits for this part of the time for which it has been idle. */
 const WAIT_PER_IDLE_TIME = 0.1;
@@ -159,9 +159,15 @@ export class EarlyFetches {
    * then a reader outside the groups, and the broker cannot tell which.
    */
   isAmbiguous(fetch: ParkedFetch): boolean {
-    const member = this.findReader(fetch)?.member;
-    if (member == null) return true;
-    return this.waiting.exceeds(fetch.plan.requester.connectionId, member.assigneeCounts);
+    const reader = this.findReader(fetch);
+    if (reader === undefined) return true;
+    const { connectionId } = fetch.plan.requester;
+    const isOutnumbered = (member: Member | null): boolean =>
+      member === null || this.waiting.exceeds(connectionId, member.assigneeCounts);
+    // Members may have left or joined since the Fetch arrived, so either count explains the connections.
+    return (
+      isOutnumbered(reader.member) && isOutnumbered(this.findMember(reader.request, fetch.plan))
+    );
   }
 
   /** Returns when the Fetch would end if the connection had received no early response. */

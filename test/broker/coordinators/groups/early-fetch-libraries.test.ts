@@ -131,6 +131,12 @@ describe("a member's empty Fetch by default", () => {
     },
   );
 
+  it('is answered early for Sarama 1.43 with user data in its subscription', () => {
+    const sarama = named('Sarama 1.43');
+    const range = sarama.protocols['range']!.replace(/ffffffff$/, '0000000161');
+    expect(new Member(startBroker(), { ...sarama, protocols: { range } }).waitMs()).toBe(50);
+  });
+
   const AMBIGUOUS = [named('NestJS'), named('KafkaJS 1')];
   it('is answered early beside other libraries with its client id and partitions', () => {
     const sim = startBroker();

@@ -189,6 +189,16 @@ describe("a member's empty Fetch", () => {
     for (const { waitsMs } of fetchers) expect(waitsMs).toEqual([50, 50]);
   });
 
+  it('is answered early although a second group with its client id has begun to fetch meanwhile', () => {
+    const scene = new Scene();
+    const { waitsMs } = scene.fetcher();
+    scene.run(10);
+    scene.join('shipping');
+    scene.fetcher();
+    scene.run(110);
+    expect(waitsMs).toEqual([50, 50]);
+  });
+
   it.each(['stopped fetching', 'disconnected'])(
     'is answered early again after a second reader has %s',
     (how) => {
