@@ -74,6 +74,9 @@ describe('by client id', () => {
   it('hit() names only the spared clients whose requests would have matched', async () => {
     const fault = faults.add({ ...REFUSAL, partition: 0 });
     connect(ELECTION).produce('state', 1, ['a']);
+    const peer = new NamedClient(sim, 'odradek-2-replica');
+    peer.request('ApiVersions', 3, apiVersionsRequest());
+    peer.produce('state', 0, ['a']);
     await expect(fault.hit({ timeoutMs: 0 })).rejects.toThrow(/clients have sent nothing$/);
     for (const clientId of [REGISTRY, 'connect-broker-1', REGISTRY]) write(clientId);
     await expect(fault.hit({ timeoutMs: 0 })).rejects.toThrow(

@@ -5,7 +5,12 @@
 
 import { Prng } from '../../base/prng.ts';
 import { ApiKey, type ApiName } from '../../protocol/api-keys.ts';
-import { isBookkeeping, isClientRequest, ownClientIdOf } from '../../protocol/client-kind.ts';
+import {
+  clientKindOf,
+  isBookkeeping,
+  isClientRequest,
+  ownClientIdOf,
+} from '../../protocol/client-kind.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { FieldShape } from '../../protocol/message-shape.ts';
 import { type ErrorLocation, requestArraysFor } from './error-location.ts';
@@ -147,6 +152,8 @@ export class FaultRule {
     const spared = this.sparedClientIds;
     const ownId = ownClientIdOf(seen, seen.request);
     if (ownId === null || spared.has(ownId) || spared.size >= SPARED_CLIENTS_MAX) return;
+    // The brokers' many clients would bury the names that a test's author looks for.
+    if (clientKindOf(ownId) === 'broker') return;
     if (this.isExhausted || !this.selectsContext(seen)) return;
     const isSkipped = this.ignores(seen) || (this.spares(seen) && !this.names(seen));
     if (isSkipped && (!this.hasResourceSelector || this.selectsResourceOf(seen))) spared.add(ownId);
