@@ -20,6 +20,7 @@ import {
   isEvidenceOfLog,
   isPendingFile,
   markedDirectoryName,
+  PARTITION_METADATA_FILE,
   parseLogDirectoryName,
 } from '../broker/log/file-names.ts';
 import { isDesktopFile, isForeignFolder } from '../broker/log/foreign-entries.ts';
@@ -78,6 +79,15 @@ export function findDeletable(dataDirs: readonly string[], named: readonly strin
   // `--data-dir` can name only the default directory, and not a link inside a data directory.
   const inner = links.find((it) => it !== resolve(DEFAULT_DATA_DIR));
   throw inner === undefined ? linkNotFollowed(links[0]!, links[0]) : linkNotFollowed(inner);
+}
+
+/** Returns the targets of a log directory's linked partitions, which `deleteLogDirs` leaves unchanged. */
+export function linkedPartitionsOf(logDir: string): string[] {
+  return readdirSync(logDir, { withFileTypes: true })
+    .filter((it) => it.isSymbolicLink() && parseLogDirectoryName(it.name) !== null)
+    .map((it) => join(logDir, it.name))
+    .filter((it) => existsSync(join(it, PARTITION_METADATA_FILE)))
+    .map((it) => realPathOf(it));
 }
 
 /** `dataDir` is the value of `--data-dir` with which `--fresh` would follow the link, if there is one. */

@@ -6,7 +6,7 @@ import { UserError } from '../../base/user-error.ts';
 import { checkNotInUse } from '../../platform/files/directory-lock.ts';
 import { clusterDataDir } from '../../start/cluster-configs.ts';
 import { namedDataDirs } from '../../start/default-data-dir.ts';
-import { deleteLogDirs, findDeletable } from '../../start/delete-data.ts';
+import { deleteLogDirs, findDeletable, linkedPartitionsOf } from '../../start/delete-data.ts';
 import { readNodeConfig, toUserError } from '../../start/node-config.ts';
 import { printNote } from '../output.ts';
 import { planStart } from './plan-start.ts';
@@ -69,9 +69,14 @@ export async function confirmDeletion(
 export async function deleteData({ dataDirs, named }: FreshData): Promise<void> {
   const logDirs = findDeletable(dataDirs, named);
   if (logDirs.length === 0) return;
+  const linked = logDirs.flatMap(linkedPartitionsOf);
   const strays = await deleteLogDirs(dataDirs, named).catch((error: unknown) => {
     throw toUserError(error);
   });
   printNote(`odradek: deleted the data in ${logDirs.join(', ')}`);
   for (const it of strays) printNote(`odradek: kept the files that are not a broker's in ${it}`);
+  for (const it of linked)
+    printNote(
+      `odradek: kept the records in ${it}, because --fresh does not follow a partition's link`,
+    );
 }

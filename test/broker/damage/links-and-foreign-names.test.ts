@@ -131,6 +131,21 @@ it.each([
   expect(await kafka.run(CONSUME)).toBe('abc');
 });
 
+it.each(['offset-gap-checkpoint', 'tombstones.deleted', 'catch-up-checkpoint', 'skipped-damage'])(
+  'a broken link in place of %s, which the records cannot restore, fails startup',
+  async (name) => {
+    fs.symlinkSync('absent', at('t-0', name), 'file');
+    await expect(start()).rejects.toThrow(`${at('t-0', name)} is a broken symbolic link`);
+  },
+);
+
+it('startup ignores a broken link whose name a broker uses only inside a log', async () => {
+  for (const name of ['1042.pending', 'needs-copy', 'committed-offset', 'tombstones.deleted'])
+    fs.symlinkSync('absent', at(name), 'file');
+  await using kafka = await start();
+  expect(await kafka.run(CONSUME)).toBe('abc');
+});
+
 it('a broken link to a partition that no checkpoint lists does not become an empty log', async () => {
   const mount = breakLink('t-0');
   for (const it of fs.readdirSync(data)) if (it.endsWith('-checkpoint')) fs.rmSync(at(it));

@@ -318,7 +318,7 @@ const DELETION: Row[] = [
       storedData(DATA);
       tree.moveOutside(`${DATA}/orders-0`);
     },
-    act: () => succeeds(FRESH, 'deleted the data'),
+    act: () => succeeds(FRESH, `kept the records in ${fs.realpathSync(`${DATA}/orders-0`)}`),
   },
   {
     name: 'start --fresh, with a link that the user names',

@@ -1,27 +1,45 @@
 /**
  * Tells a user's broken symbolic link, such as an editor's `.#notes.md`, from one that stands for a broker's data. That data
- * may be on a disk that is not mounted, so it must never count as missing or empty. A link loop counts as broken.
+ * may be on a disk that is not mounted, so it must never count as empty. A link loop counts as broken.
  */
 import { existsSync, type Stats, statSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { isLink } from '../../../platform/files/symbolic-links.ts';
 import type { FileInfo } from '../../log/disk.ts';
-import { parseLogDirectoryName, REMOVED_TOMBSTONES_FILE } from '../../log/file-names.ts';
+import {
+  CATCH_UP_FILE,
+  isEvidenceOfLog,
+  OFFSET_GAP_FILE,
+  parseLogDirectoryName,
+  REMOVED_TOMBSTONES_FILE,
+  SKIPPED_DAMAGE_FILE,
+} from '../../log/file-names.ts';
 import { brokenLinkError } from '../../log/foreign-entries.ts';
 import { META_PROPERTIES_FILE } from '../../storage/meta-properties.ts';
 import { METADATA_PARTITION_DIRECTORY } from '../../storage/storage-format.ts';
-import { isOwnFile } from './own-files.ts';
+import { isLogDirFile, isOwnFile } from './own-files.ts';
 
 /** The files that a broker writes, but does not read after a restart. */
 const UNREAD_FILE =
   /\.(?:tmp|part|partial|deleted|cleaned|damaged|(?:committed|unconfirmed)\.log)$/;
 
+/** The endings of the files whose absence means that they are empty. A broker rebuilds the others, such as producer snapshots. */
+const NOT_REBUILT: readonly string[] = [
+  'index',
+  META_PROPERTIES_FILE,
+  OFFSET_GAP_FILE,
+  REMOVED_TOMBSTONES_FILE,
+  CATCH_UP_FILE,
+  SKIPPED_DAMAGE_FILE,
+];
+
 /** The loader decides about a partition's directory, because only the checkpoints show whether it was one. */
 function isNeeded(path: string): boolean {
   const [name, kind] = [basename(path), parseLogDirectoryName(basename(dirname(path)))?.kind];
   if (kind === 'delete' || kind === 'stray') return false;
-  if (name === METADATA_PARTITION_DIRECTORY || name === REMOVED_TOMBSTONES_FILE) return true;
-  return isOwnFile(name) && !UNREAD_FILE.test(name);
+  if (name === METADATA_PARTITION_DIRECTORY) return true;
+  const isOwn = kind === undefined ? isLogDirFile(name) || isEvidenceOfLog(name) : isOwnFile(name);
+  return isOwn && (name === REMOVED_TOMBSTONES_FILE || !UNREAD_FILE.test(name));
 }
 
 function isBrokenLink(path: string): boolean {
@@ -38,9 +56,9 @@ export function refuseBrokenLink(path: string): void {
   if (isNeeded(path) && isBrokenLink(path)) throw brokenLinkError(path);
 }
 
-/** Like `refuseBrokenLink`, for a file that a read has not found. A missing index would be taken for an empty one. */
+/** Like `refuseBrokenLink`, for a file that a read has not found. */
 export function checkMissingFile(path: string): void {
-  if (path.endsWith('index') || path.endsWith(META_PROPERTIES_FILE)) refuseBrokenLink(path);
+  if (NOT_REBUILT.some((it) => path.endsWith(it))) refuseBrokenLink(path);
 }
 
 /**
