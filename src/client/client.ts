@@ -537,7 +537,9 @@ export function parseBootstrapServers(text: string): Address[] {
     );
     const port = Number(match?.[3] ?? DEFAULT_PORT);
     if (match === null || port < 1 || port > 65535) {
-      throw new KafkaError(`${entry} is not a valid broker address: expected host:port`);
+      throw new KafkaError(
+        `${entry || 'an empty string'} is not a valid broker address: expected host:port`,
+      );
     }
     return { host: match[1] ?? match[2]!, port };
   });

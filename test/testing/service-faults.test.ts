@@ -186,7 +186,7 @@ it('a producer that never retries takes the fault, although its schema is regist
   await waitUntil(() => kafka.requests({ api: 'Heartbeat' })[0]?.errors);
   expect([fault.hits, heartbeat.hits]).toEqual([0, 0]);
   await expect(fault.hit({ timeoutMs: 0 })).rejects.toThrow(
-    `clients have sent nothing. The fault spared Odradek's own clients (${REGISTRY})`,
+    `other clients have sent nothing. The fault spared Odradek's own clients (${REGISTRY})`,
   );
   expect(kafka.report()).toBe('Clients have sent nothing.\nNo pending requests.');
   expect(new Set(kafka.requests().map((it) => it.clientId))).toEqual(new Set([REGISTRY, ELECTION]));

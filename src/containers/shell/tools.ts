@@ -184,8 +184,10 @@ export async function untilReachable(text: string, process: Process): Promise<En
   throw new UserError(`cannot connect to ${text}: the broker has no listener on that port`);
 }
 
-/** Fails the tool, as in a real container, for what `$HOST:$PORT` becomes if one of the variables is empty. */
+/** Fails the tool, as in a real container, for what `$HOST:$PORT` or `$ADDRESS` becomes if a variable is empty. */
 function refuseIncomplete(address: string): void {
+  if (address.startsWith('-'))
+    throw new UserError(`the address is missing before ${address}: is a variable empty?`);
   const hasHost = !/^(?:\w+:\/\/)?:\d*$/.test(address);
   if (hasHost && !address.endsWith(':')) return;
   throw new UserError(

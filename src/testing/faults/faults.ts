@@ -271,6 +271,7 @@ export class TestFaults implements Faults {
       sparedClientIds.size === 0
         ? ''
         : `. The fault spared Odradek's own clients (${[...sparedClientIds].join(', ')}): to hit one, set clientId`;
-    return `it had ${hitCount}${until}, and clients have sent ${sent === '' ? 'nothing' : sent}${spared}`;
+    const senders = spared === '' ? 'clients' : 'other clients';
+    return `it had ${hitCount}${until}, and ${senders} have sent ${sent === '' ? 'nothing' : sent}${spared}`;
   }
 }

@@ -33,12 +33,14 @@ export function readTopicsFile(path: string): TopicsFile {
     if (STRIMZI_KIND.test(json) && !/\brecords"?\s*:/.test(json)) {
       throw new UserError(
         `${path} has Strimzi's KafkaTopic resources, but must be JSON such as ${EXAMPLE}. ` +
-          'Under the name of each topic, copy partitions and config from its spec, and write replicas as replicationFactor',
+          'Under the name of each topic, copy partitions and config from its spec. ' +
+          'Write replicas as replicationFactor only if you start that many brokers',
       );
     }
     if (!(error instanceof SyntaxError)) throw new UserError(`${path}: ${messageOf(error)}`);
     const reason = YAML_START.test(json)
-      ? `it looks like YAML, but must be JSON such as ${EXAMPLE}. If it has that structure, convert it with yq -o json`
+      ? `it looks like YAML, but must be JSON such as ${EXAMPLE}. If it has that structure, ` +
+        "convert it with yq -o json FILE, or with yq . FILE if your yq is Debian's"
       : (findJsonError(json) ?? error.message);
     throw new UserError(`${path} is not JSON: ${reason}`);
   }

@@ -11,7 +11,14 @@ afterEach(killAll);
 
 it('a script with an empty variable in an address fails with the cause, and the advice works', async () => {
   const cwd = temporaryDirectory('project');
-  const script = ['$$SERVER:$$NUMBER', '$SERVER:9092', 'kafka:$NUMBER', '$SERVER:$NUMBER']
+  const script = [
+    '$$SERVER:$$NUMBER',
+    '$SERVER:9092',
+    'kafka:$NUMBER',
+    '$SERVER:$NUMBER',
+    '$SERVER',
+    '"$SERVER"',
+  ]
     .map((it) => `kafka-topics.sh --bootstrap-server ${it} --create --topic orders`)
     .join('; ');
   const kafka = {
@@ -33,6 +40,8 @@ it('a script with an empty variable in an address fails with the cause, and the 
     'the address ":9092" has no host: is a variable empty?',
     'the address "kafka:" has no port',
     'the address ":" has no host',
+    'the address is missing before --create: is a variable empty?',
+    'an empty string is not a valid broker address',
   ])
     expect(program.output).toContain(text);
   expect(program.child.exitCode).toBe(1);
