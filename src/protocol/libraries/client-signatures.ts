@@ -18,7 +18,10 @@ export type FetchEvidence = {
   readonly request: FetchRequest;
   /** Null if the connection has sent no ApiVersions request. */
   readonly handshake: number | null;
-  /** The handshake on the open connections with the same client id and host. Null if there is none, or if they differ. */
+  /**
+   * The handshake on the open connections with the same client id and host, or else on the last closed one. Null if there
+   * is none, or if they differ.
+   */
   readonly clientHandshake: number | null;
 };
 

@@ -1,13 +1,18 @@
-/** Remembers the version of each open connection's first ApiVersions request, which helps to recognize its library. */
+/** Remembers the version of each connection's first ApiVersions request, which helps to recognize its library. */
 import { getOrMake } from '../../../base/collections/maps.ts';
+import { RecentItems } from '../../../base/collections/recent-items.ts';
 import { Tally } from '../../../base/collections/tally.ts';
 import type { FetchEvidence } from '../../../protocol/libraries/client-signatures.ts';
 import type { Requester } from '../../connections/request-context.ts';
 import { clientKey } from '../../core/group/assignees.ts';
 
+const CLOSED_CLIENTS_MAX = 1000;
+
 export class ClientHandshakes {
   private readonly byConnection: Map<number, { key: string; version: number }> = new Map();
   private readonly byClient: Map<string, Tally<number>> = new Map();
+  /** The last handshake of each client whose connections with one have closed. KafkaJS reconnects without a handshake. */
+  private readonly closed: RecentItems<number> = new RecentItems(CLOSED_CLIENTS_MAX);
 
   note(requester: Requester, version: number): void {
     if (this.byConnection.has(requester.connectionId)) return;
@@ -17,7 +22,8 @@ export class ClientHandshakes {
   }
 
   of(requester: Requester): Pick<FetchEvidence, 'handshake' | 'clientHandshake'> {
-    const [version = null, other] = this.byClient.get(keyOf(requester))?.keys() ?? [];
+    const key = keyOf(requester);
+    const [version = null, other] = this.byClient.get(key)?.keys() ?? [this.closed.find(key)];
     return {
       handshake: this.byConnection.get(requester.connectionId)?.version ?? null,
       clientHandshake: other === undefined ? version : null,
@@ -30,7 +36,9 @@ export class ClientHandshakes {
     this.byConnection.delete(connectionId);
     const versions = this.byClient.get(handshake.key)!;
     versions.remove(handshake.version);
-    if (versions.size === 0) this.byClient.delete(handshake.key);
+    if (versions.size > 0) return;
+    this.byClient.delete(handshake.key);
+    this.closed.put(handshake.key, handshake.version);
   }
 }
 

@@ -154,9 +154,20 @@ describe("a member's empty Fetch by default", () => {
     },
   );
 
-  it('is not attributed to KafkaJS by the handshake of a closed connection', () => {
+  it('is answered early for KafkaJS with a custom assignor, which reconnects without a handshake', () => {
     const member = new Member(startBroker(), named('NestJS'));
     member.bootstrap.connection.cut();
+    expect(member.waitMs()).toBe(50);
+  });
+
+  it("is not attributed to KafkaJS by a closed connection's handshake once another library has used the client id", () => {
+    const sim = startBroker();
+    const member = new Member(sim, named('NestJS'));
+    member.bootstrap.connection.cut();
+    sim.tick();
+    const other = member.connect(0);
+    expect(member.waitMs()).toBe(5000);
+    other.connection.cut();
     expect(member.waitMs()).toBe(5000);
   });
 
