@@ -33,7 +33,7 @@ export function readTopicsFile(path: string): TopicsFile {
     if (STRIMZI_KIND.test(json) && !/\brecords"?\s*:/.test(json)) {
       throw new UserError(
         `${path} has Strimzi's KafkaTopic resources, but must be JSON such as ${EXAMPLE}. ` +
-          'Under the name of each topic, copy partitions and config from its spec. ' +
+          "Under each topic's spec.topicName, or else its metadata.name, copy partitions and config from its spec. " +
           'Write replicas as replicationFactor only if you start that many brokers',
       );
     }
