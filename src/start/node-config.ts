@@ -3,6 +3,7 @@ import { HaltError } from '../base/halt.ts';
 import { UserError } from '../base/user-error.ts';
 import { configWarnings, unknownConfigText } from '../broker/core/config/config-effects.ts';
 import { KafkaConfig } from '../broker/core/config/kafka-config.ts';
+import { isBrokenLinkError } from '../broker/log/foreign-entries.ts';
 import { StorageError } from '../broker/storage/storage-format.ts';
 import {
   type ConfigSources,
@@ -98,7 +99,8 @@ export function toUserError(error: unknown, sources: ConfigSources = {}): unknow
   if (
     error instanceof DirectoryInUseError ||
     error instanceof StorageError ||
-    error instanceof HaltError
+    error instanceof HaltError ||
+    isBrokenLinkError(error)
   ) {
     return new UserError(error.message);
   }

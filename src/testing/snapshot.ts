@@ -5,7 +5,7 @@ import type { SnapshotPeriod } from '../base/data-age.ts';
 import { UserError } from '../base/user-error.ts';
 import type { KafkaConfig } from '../broker/core/config/kafka-config.ts';
 import { isLiveLogName } from '../broker/log/file-names.ts';
-import { isIgnoredLink } from '../broker/runtime/disk/broken-links.ts';
+import { brokenLinkError } from '../broker/log/foreign-entries.ts';
 import { withPendingChanges } from '../broker/runtime/disk/deferring-disk.ts';
 import { MemoryDisk } from '../broker/runtime/disk/memory-disk.ts';
 import { ReadOnlyDisk } from '../broker/runtime/disk/read-only-disk.ts';
@@ -143,7 +143,7 @@ export async function readSnapshot(directory: string): Promise<MemorySnapshot> {
         `${directory} is not a data directory: it has no ${META_PROPERTIES_FILE}`,
     );
   }
-  await readBelow(disk, directory, directory);
+  await readBelow(disk, directory, directory, true);
   withPendingChanges(disk, [directory]).finish();
   if (!names.includes(MANIFEST_FILE)) return new MemorySnapshot(disk, directory, UNKNOWN_AGE);
   const { files, ...age } = await readManifest(directory);
@@ -152,19 +152,25 @@ export async function readSnapshot(directory: string): Promise<MemorySnapshot> {
   return new MemorySnapshot(disk, directory, { ...UNKNOWN_AGE, ...age });
 }
 
-async function readBelow(disk: MemoryDisk, from: string, to: string): Promise<void> {
+/** Follows a link to a directory only where a partition can be, so no loop is followed. */
+async function readBelow(
+  disk: MemoryDisk,
+  from: string,
+  to: string,
+  isTop: boolean,
+): Promise<void> {
   disk.makeDirectory(to);
-  const entries = (await readdir(from, { withFileTypes: true })).filter(
-    (it) => !it.isSymbolicLink() || isLiveLogName(it.name) || !isIgnoredLink(join(from, it.name)),
-  );
+  const entries = new ReadOnlyDisk().list(from);
   checkHasLog(
     from,
-    entries.map(({ name }) => name),
+    entries.filter((it) => !it.isBrokenLink).map(({ name }) => name),
   );
-  for (const entry of entries) {
-    const { name } = entry;
-    if (entry.isDirectory()) await readBelow(disk, join(from, name), `${to}/${name}`);
-    else if (!NOT_COPIED.includes(name)) {
+  for (const { name, isDirectory, linksToDirectory, isBrokenLink } of entries) {
+    const mayBeLog = isTop && isLiveLogName(name);
+    if (isBrokenLink && mayBeLog) throw brokenLinkError(join(from, name));
+    if (isDirectory || (linksToDirectory && mayBeLog))
+      await readBelow(disk, join(from, name), `${to}/${name}`, false);
+    else if (!isBrokenLink && !linksToDirectory && !NOT_COPIED.includes(name)) {
       disk.writeFileAtomic(`${to}/${name}`, await readFile(join(from, name)), false);
     }
   }

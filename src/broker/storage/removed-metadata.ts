@@ -10,7 +10,7 @@ import {
   RECOVERY_POINT_FILE,
   TOPIC_ID_FILE,
 } from '../log/file-names.ts';
-import { hasRecords } from '../log/foreign-entries.ts';
+import { brokenLinkError, hasRecords } from '../log/foreign-entries.ts';
 import { FLUSHED_OFFSET_FILE, readFlushedEnd } from './flushed-offset.ts';
 import { QUORUM_STATE_FILE } from './quorum-state.ts';
 import { parseSnapshotFileName } from './snapshot-file.ts';
@@ -44,10 +44,14 @@ export function describeRemovedLogs(logDirs: readonly string[]): string {
   );
 }
 
-/** Returns whether the directory has been used, but `__cluster_metadata-0` has no records, snapshots or votes. */
+/**
+ * Returns whether the directory has been used, but `__cluster_metadata-0` has no records, snapshots or votes. Throws if that
+ * is a broken link, whose target may be on a disk that is not mounted.
+ */
 export function isMetadataRemoved(disk: Disk, logDir: string): boolean {
   const directory = `${logDir}/${METADATA_PARTITION_DIRECTORY}`;
   if (disk.exists(`${directory}/${QUORUM_STATE_FILE}`)) return false;
+  if (disk.isLink?.(directory) && !disk.exists(directory)) throw brokenLinkError(directory);
   if (
     disk.exists(directory) &&
     (hasRecords(disk, directory) || snapshotEnds(disk, directory).length > 0)

@@ -1,7 +1,10 @@
 /** A real broker and the offline tools, on a data directory with symbolic links and with a user's files. */
+import { spawnSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { beforeAll, beforeEach, expect, it } from 'vitest';
+import { brokenLinkError } from '../../../src/broker/log/foreign-entries.ts';
 import { verifyDirectory } from '../../../src/broker/runtime/offline/verify-directory.ts';
 import { startBroker } from '../../../src/index.ts';
 import { isLink } from '../../../src/platform/files/symbolic-links.ts';
@@ -12,6 +15,7 @@ import { runCommand } from '../../cli/run-command.ts';
 import { waitUntil } from '../../support/progress.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 
+const BIN = fileURLToPath(new URL('../../../bin/odradek.js', import.meta.url));
 const FIRST = '00000000000000000000';
 const METADATA = '__cluster_metadata-0';
 const CONSUME = 'consume t --from-beginning --exit --format %s';
@@ -46,10 +50,10 @@ beforeEach(() => {
 });
 
 /** Moves the two closed segments and their indexes, and returns the links. */
-function moveClosedSegments(): string[] {
+function moveClosedSegments(prefix = 't-0-'): string[] {
   const names = fs.readdirSync(at('t-0')).filter((it) => /^0+[01]\.(log|\w*index)$/.test(it));
   expect(names).toHaveLength(6);
-  for (const name of names) moveAndLink(at('t-0', name), join(elsewhere, `t-0-${name}`));
+  for (const name of names) moveAndLink(at('t-0', name), join(elsewhere, prefix + name));
   return names.map((name) => at('t-0', name));
 }
 
@@ -82,6 +86,32 @@ it.each([
   }
   expect(verifyDirectory(data).problems).toEqual([]);
   expect(movedContents()).toEqual(before);
+});
+
+it('reading segments that were moved under their names changes no target', async () => {
+  const links = moveClosedSegments('');
+  const changeTimes = () => links.map((it) => fs.statSync(it).mtimeMs);
+  for (const link of links) fs.utimesSync(link, new Date(), Math.floor(Date.now() / 1000) - 60);
+  const before = changeTimes();
+  {
+    await using kafka = await start();
+    expect(await kafka.run(CONSUME)).toBe('abc');
+  }
+  expect([links.filter(isLink), changeTimes()]).toEqual([links, before]);
+});
+
+it('startup removes the copy of a linked file that a crash has interrupted', async () => {
+  const copies = moveClosedSegments().map((it) => `${it}.tmp`);
+  for (const copy of copies) fs.writeFileSync(copy, 'partial');
+  await using kafka = await start();
+  expect([await kafka.run(CONSUME), copies.filter(fs.existsSync)]).toEqual(['abc', []]);
+});
+
+it("a test broker starts from a linked partition, beside a user's link to a directory", async () => {
+  moveAndLink(at('t-0'), join(elsewhere, 't-0'));
+  fs.symlinkSync(data, at('here'), 'dir');
+  await using copy = await startTestBroker({ from: data });
+  expect((await copy.records('t')).map((it) => String(it.value))).toEqual(['a', 'b', 'c']);
 });
 
 it('log recovery does not copy moved segments back', async () => {
@@ -125,11 +155,27 @@ it.each([
   const message = `${at(path)} is a broken symbolic link`;
   for (const _ of ['first', 'second']) await expect(start()).rejects.toThrow(message);
   expect(JSON.stringify(verifyDirectory(data).problems)).toContain('is a broken symbolic link');
-  await expect(startTestBroker({ from: data })).rejects.toThrow();
+  await expect(startTestBroker({ from: data })).rejects.toThrow(message);
   mount();
   await using kafka = await start();
   expect(await kafka.run(CONSUME)).toBe('abc');
 });
+
+it.each([METADATA, `${METADATA}/${FIRST}.log`])(
+  'odradek start names a broken link in place of %s, without a stack trace or a report of lost data',
+  (path) => {
+    breakLink(path);
+    const { status, stdout, stderr } = spawnSync(
+      process.execPath,
+      [BIN, 'start', '--port', '0', '--data-dir', data],
+      { encoding: 'utf8' },
+    );
+    expect([status, stdout + stderr]).toEqual([
+      1,
+      `odradek: ${brokenLinkError(at(path)).message}\n`,
+    ]);
+  },
+);
 
 it.each(['offset-gap-checkpoint', 'tombstones.deleted', 'catch-up-checkpoint', 'skipped-damage'])(
   'a broken link in place of %s, which the records cannot restore, fails startup',
@@ -139,12 +185,17 @@ it.each(['offset-gap-checkpoint', 'tombstones.deleted', 'catch-up-checkpoint', '
   },
 );
 
-it('startup ignores a broken link whose name a broker uses only inside a log', async () => {
-  for (const name of ['1042.pending', 'needs-copy', 'committed-offset', 'tombstones.deleted'])
-    fs.symlinkSync('absent', at(name), 'file');
-  await using kafka = await start();
-  expect(await kafka.run(CONSUME)).toBe('abc');
-});
+it.each(['data', 'broker-1'])(
+  'startup ignores a broken link in %s whose name a broker uses only inside a log',
+  async (folder) => {
+    data = join(elsewhere, folder);
+    fs.cpSync(template, data, { recursive: true });
+    for (const name of ['1042.pending', 'needs-copy', 'committed-offset', 'tombstones.deleted'])
+      fs.symlinkSync('absent', at(name), 'file');
+    await using kafka = await start();
+    expect(await kafka.run(CONSUME)).toBe('abc');
+  },
+);
 
 it('a broken link to a partition that no checkpoint lists does not become an empty log', async () => {
   const mount = breakLink('t-0');

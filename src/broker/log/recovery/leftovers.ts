@@ -22,6 +22,9 @@ import { SegmentScan } from '../scan/segment-scan.ts';
 import type { LogStore } from '../state/log-store.ts';
 import { runBlocking } from '../tasks/task.ts';
 
+/** The unfinished copy of a linked segment or index (`runtime/disk/linked-files.ts`). Its link is still in place. */
+const LINK_COPY = /(?:\.log|index)\.tmp$/;
+
 /** Returns whether the directory has changed. */
 export function removeLeftovers(
   store: LogStore,
@@ -49,6 +52,9 @@ export function removeLeftovers(
       hasLeftovers = true;
     } else if (name.endsWith(CLEANED_SUFFIX) && isOurs(name)) {
       cleanedMin = Math.min(cleanedMin, offsetOfName(name));
+      disk.remove(pathOf(name));
+      hasLeftovers = true;
+    } else if (LINK_COPY.test(name) && isOurs(name)) {
       disk.remove(pathOf(name));
       hasLeftovers = true;
     }

@@ -3,11 +3,12 @@
  * may be on a disk that is not mounted, so it must never count as empty. A link loop counts as broken.
  */
 import { existsSync, type Stats, statSync } from 'node:fs';
-import { basename, dirname } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { isLink } from '../../../platform/files/symbolic-links.ts';
 import type { FileInfo } from '../../log/disk.ts';
 import {
   CATCH_UP_FILE,
+  type DirectoryKind,
   isEvidenceOfLog,
   OFFSET_GAP_FILE,
   parseLogDirectoryName,
@@ -35,11 +36,17 @@ const NOT_REBUILT: readonly string[] = [
 
 /** The loader decides about a partition's directory, because only the checkpoints show whether it was one. */
 function isNeeded(path: string): boolean {
-  const [name, kind] = [basename(path), parseLogDirectoryName(basename(dirname(path)))?.kind];
+  const [name, kind] = [basename(path), kindOf(dirname(path))];
   if (kind === 'delete' || kind === 'stray') return false;
   if (name === METADATA_PARTITION_DIRECTORY) return true;
   const isOwn = kind === undefined ? isLogDirFile(name) || isEvidenceOfLog(name) : isOwnFile(name);
   return isOwn && (name === REMOVED_TOMBSTONES_FILE || !UNREAD_FILE.test(name));
+}
+
+/** Returns undefined for a log directory, also if its name is like a partition's, as `broker-1` is. */
+function kindOf(directory: string): DirectoryKind | undefined {
+  const kind = parseLogDirectoryName(basename(directory))?.kind;
+  return kind === undefined || existsSync(join(directory, META_PROPERTIES_FILE)) ? undefined : kind;
 }
 
 function isBrokenLink(path: string): boolean {
@@ -53,7 +60,7 @@ export function isIgnoredLink(path: string): boolean {
 
 /** Throws if `path` is a broken link that a broker needs. */
 export function refuseBrokenLink(path: string): void {
-  if (isNeeded(path) && isBrokenLink(path)) throw brokenLinkError(path);
+  if (isBrokenLink(path) && isNeeded(path)) throw brokenLinkError(path);
 }
 
 /** Like `refuseBrokenLink`, for a file that a read has not found. */

@@ -80,7 +80,7 @@ export class FileDisk implements Disk {
   closeOne: () => boolean;
   /** Set by a running broker. Offline tools have no event loop to relieve. */
   writeLane: WriteLane | null = null;
-  /** Reports each symbolic link that a copy replaces. */
+  /** Reports each symbolic link that a copy replaces, or whose target changes. */
   logger: Pick<BrokerLogger, 'warn'> | null = null;
   private readonly links: LinkedFiles = new LinkedFiles(this, (it) => this.logger?.warn(it));
   private readonly wake: () => void;
@@ -275,7 +275,7 @@ export class FileDisk implements Disk {
   }
 
   truncate(file: FileHandle, sizeBytes: number): void {
-    if (this.links.isReadOnly(file) && sizeBytes === this.sizeBytes(file)) return;
+    if (this.links.isLinked(file) && sizeBytes === this.sizeBytes(file)) return;
     ftruncateSync(this.links.writable(file, sizeBytes), sizeBytes);
   }
 

@@ -1,7 +1,8 @@
 /**
  * Copy-on-write for a broker's files that are symbolic links. Such a file is read through its link, and a copy replaces the
  * link before the first write, so that the target never changes. Only a segment's file that was moved elsewhere under its
- * name is written in place. The directories above a file may be links too, because operators move logs to other disks.
+ * name is written in place, with a warning, because its old disk may have no room for a copy. The directories above a file
+ * may be links too, because operators move logs to other disks.
  */
 
 import { constants, fchmodSync, fstatSync, openSync, renameSync, rmSync, statSync } from 'node:fs';
@@ -30,6 +31,9 @@ export class LinkedFiles {
   private readonly warn: (message: string) => void;
   /** The current path of each link whose target is open for reading only. */
   private readonly linkByFile: Map<FileHandle, string> = new Map();
+  /** The link and the target of each moved file that is open for writing. */
+  private readonly movedByFile: Map<FileHandle, { link: string; target: string }> = new Map();
+  private readonly changedTargets: Set<string> = new Set();
 
   constructor(disk: Disk, warn: (message: string) => void) {
     this.disk = disk;
@@ -51,13 +55,23 @@ export class LinkedFiles {
     if ((flags & O_TRUNC) !== 0 || !this.disk.exists(path) || !statSync(path).isFile())
       return openSync(withoutLink(path), flags);
     try {
-      if (isMovedSegment(path)) return openSync(path, flags & ~O_CREAT);
+      const target = realPathOf(path);
+      if (isMovedSegment(path, target)) {
+        const file = openSync(path, flags & ~O_CREAT);
+        this.movedByFile.set(file, { link: path, target });
+        return file;
+      }
     } catch (error) {
       if (!READ_ONLY_CODES.includes((error as { code?: string }).code)) throw error;
     }
     const file = openSync(path, 'r');
     this.linkByFile.set(file, path);
     return file;
+  }
+
+  /** Returns whether a change of the handle's file would copy or change a link's target. */
+  isLinked(file: FileHandle): boolean {
+    return this.linkByFile.has(file) || this.movedByFile.has(file);
   }
 
   /** Returns whether the handle still reads a link's target. It then has nothing to flush, and Windows would refuse to. */
@@ -67,6 +81,7 @@ export class LinkedFiles {
 
   /** Returns the descriptor to write to. A link is first replaced with a copy of at most `keptBytes` of its target. */
   writable(file: FileHandle, keptBytes: number = Infinity): number {
+    this.warnIfMoved(file);
     const link = this.linkByFile.get(file);
     if (link === undefined) return fileDescriptorOf(file);
     try {
@@ -87,10 +102,21 @@ export class LinkedFiles {
 
   onClosed(file: FileHandle): void {
     this.linkByFile.delete(file);
+    this.movedByFile.delete(file);
     const copy = copyByFile.get(file);
     if (copy === undefined) return;
     copyByFile.delete(file);
     if (![...copyByFile.values()].includes(copy)) this.disk.close(copy);
+  }
+
+  private warnIfMoved(file: FileHandle): void {
+    const moved = this.movedByFile.get(file);
+    if (moved === undefined || this.changedTargets.has(moved.target)) return;
+    this.changedTargets.add(moved.target);
+    this.warn(
+      `Writing through the symbolic link ${moved.link} changes its target ${moved.target}, ` +
+        'which counts as a moved file because it has the same base offset.',
+    );
   }
 
   /** A crash leaves either the link or the whole copy. The target stays open, because reads of it may be in flight. */
@@ -130,9 +156,9 @@ export class LinkedFiles {
   }
 }
 
-function isMovedSegment(link: string): boolean {
+function isMovedSegment(link: string, target: string): boolean {
   const baseOffset = offsetOfName(basename(link));
-  return baseOffset >= 0 && offsetOfName(basename(realPathOf(link))) === baseOffset;
+  return baseOffset >= 0 && offsetOfName(basename(target)) === baseOffset;
 }
 
 function copyStart(disk: Disk, from: FileHandle, to: FileHandle, sizeBytes: number): void {

@@ -63,6 +63,21 @@ it.each<[string, (file: number) => unknown, string, number]>([
   expect(logger.lines).toEqual([expect.stringContaining(`${link} with a copy of ${bytes} bytes`)]);
 });
 
+it('a segment that was moved under its name is written in place, with one warning at its first change', () => {
+  const moved = `${root}/${SEGMENT}`;
+  fs.renameSync(target, moved);
+  fs.rmSync(link);
+  fs.symlinkSync(moved, link, 'file');
+  const file = disk.open(link, true);
+  disk.truncate(file, 3);
+  expect(logger.lines).toEqual([]);
+  disk.writeSync(file, 3, MORE);
+  disk.close(file);
+  disk.writeSync(disk.open(link, true), 5, MORE);
+  expect([isLink(link), textOf(moved)]).toEqual([true, 'abcdede']);
+  expect(logger.lines).toEqual([expect.stringContaining(`${link} changes its target`)]);
+});
+
 it('sendfile reads the copy that has replaced a link', () => {
   const handle = disk.open(link, true);
   expect(isLink(link)).toBe(true);
