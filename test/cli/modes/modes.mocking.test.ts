@@ -157,6 +157,7 @@ const OTHER_VALUES: Readonly<Record<string, string>> = {
   'sasl.mechanism.inter.broker.protocol': 'SCRAM-SHA-512',
   'sasl.mechanism.controller.protocol': 'SCRAM-SHA-512',
   'odradek.memory': 'false',
+  'odradek.fetch.early.response': 'true',
   'odradek.cluster.id': 'MkU3OEVBNTcwNTJENDM2Qg',
   'odradek.kafka.version': '3.9',
   'odradek.admin.listener': '127.0.0.1:19645',

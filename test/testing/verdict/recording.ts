@@ -67,9 +67,12 @@ export function replay({ plan, events = [] }: RecordedRun): {
     requesters[event.connection] = requester;
     node.wallMs += event.afterMs;
     if (type === 'topics') node.image = imageOf(event.topics);
-    else if (type === 'request')
+    else if (type === 'request') {
       port.onRequest({ node, request, context: { ...event, requester } } as never);
-    else if (type === 'append') port.onAppend({ ...event, node } as never);
+      // The broker notes the software name, by which the audit tells Odradek's own clients from the application.
+      if ('clientSoftwareName' in request)
+        Object.assign(requester, { clientSoftwareName: request.clientSoftwareName });
+    } else if (type === 'append') port.onAppend({ ...event, node } as never);
     else if (type === 'unsent') port.onUnsentErrors(ticket, response as never);
     else if (type === 'closed') port.onClosed(requester as never);
     else if (type === 'handled') {
