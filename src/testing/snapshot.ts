@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { SnapshotPeriod } from '../base/data-age.ts';
 import { UserError } from '../base/user-error.ts';
 import type { KafkaConfig } from '../broker/core/config/kafka-config.ts';
-import { isLiveLogName } from '../broker/log/file-names.ts';
+import { isLiveLogName, parseLogDirectoryName } from '../broker/log/file-names.ts';
 import { brokenLinkError } from '../broker/log/foreign-entries.ts';
 import { withPendingChanges } from '../broker/runtime/disk/deferring-disk.ts';
 import { MemoryDisk } from '../broker/runtime/disk/memory-disk.ts';
@@ -152,7 +152,7 @@ export async function readSnapshot(directory: string): Promise<MemorySnapshot> {
   return new MemorySnapshot(disk, directory, { ...UNKNOWN_AGE, ...age });
 }
 
-/** Follows a link to a directory only where a partition can be, so no loop is followed. */
+/** Like the log loader, follows a link to a directory only if it can be a log's. No loop is followed. */
 async function readBelow(
   disk: MemoryDisk,
   from: string,
@@ -166,9 +166,8 @@ async function readBelow(
     entries.filter((it) => !it.isBrokenLink).map(({ name }) => name),
   );
   for (const { name, isDirectory, linksToDirectory, isBrokenLink } of entries) {
-    const mayBeLog = isTop && isLiveLogName(name);
-    if (isBrokenLink && mayBeLog) throw brokenLinkError(join(from, name));
-    if (isDirectory || (linksToDirectory && mayBeLog))
+    if (isBrokenLink && isTop && isLiveLogName(name)) throw brokenLinkError(join(from, name));
+    if (isDirectory || (linksToDirectory && isTop && parseLogDirectoryName(name) !== null))
       await readBelow(disk, join(from, name), `${to}/${name}`, false);
     else if (!isBrokenLink && !linksToDirectory && !NOT_COPIED.includes(name)) {
       disk.writeFileAtomic(`${to}/${name}`, await readFile(join(from, name)), false);

@@ -1,8 +1,7 @@
 /** A real broker and the offline tools, on a data directory with symbolic links and with a user's files. */
-import { spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import * as fs from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { beforeAll, beforeEach, expect, it } from 'vitest';
 import { brokenLinkError } from '../../../src/broker/log/foreign-entries.ts';
 import { verifyDirectory } from '../../../src/broker/runtime/offline/verify-directory.ts';
@@ -10,12 +9,12 @@ import { startBroker } from '../../../src/index.ts';
 import { isLink } from '../../../src/platform/files/symbolic-links.ts';
 import { deleteLogDirs } from '../../../src/start/delete-data.ts';
 import { startTestBroker } from '../../../src/testing/index.ts';
+import { Program } from '../../cli/program-process.ts';
 import { moveAndLink } from '../../cli/project/foreign-tree.ts';
 import { runCommand } from '../../cli/run-command.ts';
 import { waitUntil } from '../../support/progress.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 
-const BIN = fileURLToPath(new URL('../../../bin/odradek.js', import.meta.url));
 const FIRST = '00000000000000000000';
 const METADATA = '__cluster_metadata-0';
 const CONSUME = 'consume t --from-beginning --exit --format %s';
@@ -100,6 +99,27 @@ it('reading segments that were moved under their names changes no target', async
   expect([links.filter(isLink), changeTimes()]).toEqual([links, before]);
 });
 
+it('a broker on links to the files of a backup, as cp -rs makes them, leaves the backup unchanged', async () => {
+  const backup = data;
+  const paths = fs.readdirSync(backup, { recursive: true, encoding: 'utf8' });
+  const files = paths.filter((it) => fs.statSync(join(backup, it)).isFile());
+  const contents = () => files.map((it) => fs.readFileSync(join(backup, it), 'hex'));
+  const before = contents();
+  data = elsewhere;
+  for (const file of files) {
+    fs.mkdirSync(dirname(at(file)), { recursive: true });
+    fs.symlinkSync(join(backup, file), at(file), 'file');
+  }
+  {
+    await using kafka = await start();
+    await kafka.run('topics alter t --config internal.segment.bytes=10000');
+    await kafka.run('produce t d');
+  }
+  expect(contents()).toEqual(before);
+  await using kafka = await start();
+  expect(await kafka.run(CONSUME)).toBe('abcd');
+});
+
 it('startup removes the copy of a linked file that a crash has interrupted', async () => {
   const copies = moveClosedSegments().map((it) => `${it}.tmp`);
   for (const copy of copies) fs.writeFileSync(copy, 'partial');
@@ -163,14 +183,11 @@ it.each([
 
 it.each([METADATA, `${METADATA}/${FIRST}.log`])(
   'odradek start names a broken link in place of %s, without a stack trace or a report of lost data',
-  (path) => {
+  async (path) => {
     breakLink(path);
-    const { status, stdout, stderr } = spawnSync(
-      process.execPath,
-      [BIN, 'start', '--port', '0', '--data-dir', data],
-      { encoding: 'utf8' },
-    );
-    expect([status, stdout + stderr]).toEqual([
+    const program = new Program(['start', '--port', '0', '--data-dir', data]);
+    const [status] = await once(program.child, 'close');
+    expect([status, program.output]).toEqual([
       1,
       `odradek: ${brokenLinkError(at(path)).message}\n`,
     ]);

@@ -5,14 +5,23 @@
  * may be links too, because operators move logs to other disks.
  */
 
-import { constants, fchmodSync, fstatSync, openSync, renameSync, rmSync, statSync } from 'node:fs';
-import { basename, dirname } from 'node:path';
+import {
+  constants,
+  existsSync,
+  fchmodSync,
+  fstatSync,
+  openSync,
+  renameSync,
+  rmSync,
+  statSync,
+} from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { assert } from '../../../base/assert.ts';
 import { messageOf } from '../../../base/error-message.ts';
 import { realPathOf } from '../../../platform/files/path-containment.ts';
 import { isLink, withoutLink } from '../../../platform/files/symbolic-links.ts';
 import type { Disk, FileHandle } from '../../log/disk.ts';
-import { offsetOfName } from '../../log/file-names.ts';
+import { offsetOfName, PARTITION_METADATA_FILE } from '../../log/file-names.ts';
 import { refuseBrokenLink } from './broken-links.ts';
 
 const COPY_CHUNK_BYTES = 1024 * 1024;
@@ -156,9 +165,11 @@ export class LinkedFiles {
   }
 }
 
+/** A target beside a `partition.metadata` belongs to another log, such as a backup. */
 function isMovedSegment(link: string, target: string): boolean {
   const baseOffset = offsetOfName(basename(link));
-  return baseOffset >= 0 && offsetOfName(basename(target)) === baseOffset;
+  if (baseOffset < 0 || offsetOfName(basename(target)) !== baseOffset) return false;
+  return !existsSync(join(dirname(target), PARTITION_METADATA_FILE));
 }
 
 function copyStart(disk: Disk, from: FileHandle, to: FileHandle, sizeBytes: number): void {
