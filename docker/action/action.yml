@@ -22,6 +22,9 @@ inputs:
   strict:
     description: true to use Apache Kafka's behaviour and defaults where Odradek is more lenient
     default: "false"
+  short-waits:
+    description: true to shorten the waits for rebalances and pending fetches, also with strict
+    default: "false"
   kafka-version:
     description: The Kafka release whose APIs the broker offers, in quotes, such as "3.6"
     default: ""
@@ -85,6 +88,7 @@ runs:
         INPUT_REST: ${{ inputs.rest }}
         INPUT_CONNECT: ${{ inputs.connect }}
         INPUT_STRICT: ${{ inputs.strict }}
+        INPUT_SHORT_WAITS: ${{ inputs.short-waits }}
         INPUT_KAFKA_VERSION: ${{ inputs.kafka-version }}
         INPUT_COMPOSE: ${{ inputs.compose }}
         INPUT_COMPOSE_PROFILE: ${{ inputs.compose-profile }}

@@ -69,6 +69,7 @@ add_service schema-registry --schema-registry "${INPUT_SCHEMA_REGISTRY:-}"
 add_service rest --rest "${INPUT_REST:-}"
 add_service connect --connect-port "${INPUT_CONNECT:-}"
 add_flag strict "${INPUT_STRICT:-}"
+add_flag short-waits "${INPUT_SHORT_WAITS:-}"
 if [ -n "${INPUT_TOPICS:-}" ]; then options+=(--topics "$INPUT_TOPICS"); fi
 if [ -n "${INPUT_KAFKA_VERSION:-}" ]; then options+=(--kafka-version "$INPUT_KAFKA_VERSION"); fi
 

@@ -11,11 +11,11 @@ import {
   makeClusterDirectories,
 } from './cluster-directories.ts';
 import { clusterPorts, firstNodeIdOf, layOut, memberProperties } from './cluster-properties.ts';
-import { EARLY_FETCH_RESPONSE, isStrict, wantsEarlyFetchResponse } from './development-defaults.ts';
 import { addDockerListener } from './docker-listener.ts';
 import type { LaunchSpec } from './launch-spec.ts';
 import { DEFAULT_DATA_DIR, userProperties } from './node-properties.ts';
 import type { ConfigContext, NodeContext } from './nodes.ts';
+import { ALL_WAITS, shortWaitConfigs, wantsEarlyFetchResponse } from './short-waits.ts';
 
 type Properties = ReadonlyMap<string, string>;
 
@@ -70,7 +70,11 @@ export function configsOfNodes(
     'nodes with their own properties secure their own listeners',
   );
   const given = userProperties(spec);
-  const all = nodes.map((own) => withStorage(new Map([...own, ...given]), spec));
+  const all = nodes
+    .map((own) => new Map([...own, ...given]))
+    .map((it) =>
+      withStorage(new Map([...shortWaitConfigs(it, [], spec.environment), ...it]), spec),
+    );
   const dataDirs = clusterDataDir(spec) === null ? [] : all.map((it) => it.get('log.dirs')!);
   const givenId = all.map((it) => it.get(CLUSTER_ID_CONFIG)).find((it) => it !== undefined);
   const clusterId = joinedId ?? givenId ?? findClusterId(dataDirs) ?? newUuid();
@@ -103,7 +107,8 @@ async function layOutConfigs(
     for (const port of wanted) await checkPortFree('listeners', host, port);
   const ports = await clusterPorts(host, wanted, brokers);
   const layout = layOut(spec.host, stored?.clusterId ?? newUuid(), brokers, ports, firstNodeId);
-  const defaults = wantsEarlyFetchResponse(spec) && !isStrict(given) ? [EARLY_FETCH_RESPONSE] : [];
+  const waits = ALL_WAITS.filter((it) => it !== 'earlyFetch' || wantsEarlyFetchResponse(spec));
+  const defaults = shortWaitConfigs(given, waits, spec.environment);
   return layout.members.map((member, index) => {
     const properties = new Map([
       ...defaults,

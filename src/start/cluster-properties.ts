@@ -12,13 +12,9 @@ import {
   isAnyHost,
   parseAdminListener,
 } from '../protocol/config/endpoints.ts';
+import { differsIn, modeOf } from '../protocol/config/strict-mode.ts';
 import { controllerCountOf } from './cluster-size.ts';
-import {
-  isStrict,
-  NO_REBALANCE_DELAY,
-  SHORT_CLUSTER_TIMEOUTS,
-  shortHeartbeatConfigs,
-} from './development-defaults.ts';
+import { SHORT_CLUSTER_TIMEOUTS } from './development-defaults.ts';
 import { IPV6_LOOPBACK, WILDCARD_ADVERTISED_HOST } from './node-properties.ts';
 import type { ClusterSecurity } from './security/node-security.ts';
 
@@ -136,12 +132,10 @@ export function memberProperties(
   };
   const replicas = String(Math.min(3, members.length));
   const minIsr = members.length >= 3 ? '2' : '1';
-  const developmentDefaults: (readonly [string, string])[] = [
+  const mode = modeOf(overrides);
+  const topicDefaults: (readonly [string, string])[] = [
     ['default.replication.factor', replicas],
     ['min.insync.replicas', minIsr],
-    ...NO_REBALANCE_DELAY,
-    ...SHORT_CLUSTER_TIMEOUTS,
-    ...shortHeartbeatConfigs(overrides),
   ];
   return new Map([
     ['process.roles', controllerPort === null ? 'broker' : 'broker,controller'],
@@ -160,7 +154,8 @@ export function memberProperties(
     ['transaction.state.log.min.isr', minIsr],
     ['share.coordinator.state.topic.replication.factor', replicas],
     ['share.coordinator.state.topic.min.isr', minIsr],
-    ...(isStrict(overrides) ? [] : developmentDefaults),
+    ...(differsIn(mode, 'clusterReplicas') ? topicDefaults : []),
+    ...(differsIn(mode, 'clusterTimeouts') ? SHORT_CLUSTER_TIMEOUTS : []),
     [IPV6_LOOPBACK, String(layout.host === undefined)],
     ...(security?.properties ?? []),
     ...overrides,

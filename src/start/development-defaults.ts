@@ -1,38 +1,4 @@
-/** The defaults that make a local broker react sooner than Apache Kafka's do. Strict mode uses none of them. */
-
-export const STRICT_CONFIG = 'odradek.strict';
-
-export function isStrict(given: ReadonlyMap<string, string>): boolean {
-  return given.get(STRICT_CONFIG)?.trim().toLowerCase() === 'true';
-}
-
-/** A new group rebalances at once, instead of waiting 3 s for more members. */
-export const NO_REBALANCE_DELAY: readonly (readonly [string, string])[] = [
-  ['group.initial.rebalance.delay.ms', '0'],
-  ['group.streams.initial.rebalance.delay.ms', '0'],
-];
-
-/** A consumer that waits for its pending Fetch closes after 50 ms, instead of up to 10 s. */
-export const EARLY_FETCH_RESPONSE: readonly [string, string] = [
-  'odradek.fetch.early.response',
-  'auto',
-];
-
-/**
- * Returns whether `EARLY_FETCH_RESPONSE` is a default. A deployment has Kafka's timing, and in a recording with a size
- * limit the additional fetches would displace older requests.
- */
-export function wantsEarlyFetchResponse({
-  configFile,
-  isContainer,
-  recordMegabytes = Infinity,
-}: {
-  readonly configFile?: string | undefined;
-  readonly isContainer?: boolean | undefined;
-  readonly recordMegabytes?: number | undefined;
-}): boolean {
-  return configFile === undefined && isContainer !== true && recordMegabytes === Infinity;
-}
+/** The defaults that make a local broker detect failures sooner than Apache Kafka does. Strict mode uses none of them. */
 
 /** Nodes on one host have no network delays, so they can detect failures quickly. */
 export const SHORT_CLUSTER_TIMEOUTS: readonly (readonly [string, string])[] = [
@@ -42,27 +8,6 @@ export const SHORT_CLUSTER_TIMEOUTS: readonly (readonly [string, string])[] = [
   ['broker.heartbeat.interval.ms', '500'],
   ['broker.session.timeout.ms', '3000'],
 ];
-
-const GROUP_TYPES = ['consumer', 'share', 'streams'];
-const HEARTBEAT_INTERVAL_MS = '300';
-
-/**
- * Returns a short heartbeat interval for each of the newer group protocols for which the user has set none. Members
- * learn of a rebalance only at the next heartbeat, so with Kafka's default of 5 s a second consumer would wait up to
- * 10 s for its partitions.
- */
-export function shortHeartbeatConfigs(given: ReadonlyMap<string, string>): [string, string][] {
-  return GROUP_TYPES.flatMap((type): [string, string][] => {
-    const interval = `group.${type}.heartbeat.interval.ms`;
-    const min = `group.${type}.min.heartbeat.interval.ms`;
-    const max = `group.${type}.max.heartbeat.interval.ms`;
-    if ([interval, min, max].some((key) => given.has(key))) return [];
-    return [
-      [interval, HEARTBEAT_INTERVAL_MS],
-      [min, HEARTBEAT_INTERVAL_MS],
-    ];
-  });
-}
 
 export const QUICK_RESTART_CONFIG = 'odradek.group.quick.restart';
 

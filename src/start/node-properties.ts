@@ -17,18 +17,17 @@ import {
   isAnyHost,
   type SecurityProtocolName,
 } from '../protocol/config/endpoints.ts';
-import { KAFKA_VERSION_CONFIG } from '../protocol/kafka-release.ts';
 import {
-  EARLY_FETCH_RESPONSE,
-  isStrict,
-  NO_REBALANCE_DELAY,
-  QUICK_RESTART_CONFIG,
+  differsIn,
+  modeOf,
+  SHORT_WAITS_CONFIG,
   STRICT_CONFIG,
-  shortHeartbeatConfigs,
-  wantsEarlyFetchResponse,
-} from './development-defaults.ts';
+} from '../protocol/config/strict-mode.ts';
+import { KAFKA_VERSION_CONFIG } from '../protocol/kafka-release.ts';
+import { QUICK_RESTART_CONFIG } from './development-defaults.ts';
 import { addDockerListener, checkNoOwnListeners } from './docker-listener.ts';
 import { jaasFileProperties } from './jaas-file.ts';
+import { shortWaitConfigs, type Wait, wantsEarlyFetchResponse } from './short-waits.ts';
 import { applyTier } from './tier-properties.ts';
 
 export type NodeOptions = ConfigSources & {
@@ -40,6 +39,8 @@ export type NodeOptions = ConfigSources & {
   readonly memory?: boolean | undefined;
   /** Sets `odradek.strict`. */
   readonly strict?: boolean | undefined;
+  /** Sets `odradek.short.waits`. */
+  readonly shortWaits?: boolean | undefined;
   /** Turns `odradek.group.quick.restart` on, unless the configs set it, are strict, or describe a complete node. */
   readonly quickRestart?: boolean | undefined;
   /** Whether the node runs under `--container`. */
@@ -121,12 +122,12 @@ export function nodeProperties(options: NodeOptions): Map<string, string> {
       if (key.startsWith('zookeeper.') && key !== 'zookeeper.connect') given.delete(key);
     }
   }
-  if (!isComplete && !isStrict(given)) {
-    // Shorten group heartbeat intervals only without a properties file, which must behave as it does on Apache Kafka.
-    const heartbeats = options.configFile === undefined ? shortHeartbeatConfigs(given) : [];
-    for (const [key, value] of [...NO_REBALANCE_DELAY, ...heartbeats]) properties.set(key, value);
-    if (wantsEarlyFetchResponse(options)) properties.set(...EARLY_FETCH_RESPONSE);
-  }
+  const waits = shortWaitConfigs(
+    given,
+    isComplete ? [] : defaultWaits(options),
+    options.environment,
+  );
+  for (const [key, value] of waits) properties.set(key, value);
   for (const [key, value] of options.security?.properties ?? []) properties.set(key, value);
   for (const [key, value] of given) properties.set(key, value);
   // Kafka prefers `log.dirs` to `log.dir`, so the default `log.dirs` must not hide the user's `log.dir`.
@@ -138,6 +139,14 @@ export function nodeProperties(options: NodeOptions): Map<string, string> {
   for (const [key, value] of fromJaas) properties.set(key, value);
   if (options.docker !== undefined) addDockerListener(properties, options.docker, 0);
   return properties;
+}
+
+function defaultWaits(options: NodeOptions): Wait[] {
+  const waits: Wait[] = ['rebalanceDelay'];
+  // A properties file must behave as it does on Apache Kafka.
+  if (options.configFile === undefined) waits.push('heartbeats');
+  if (wantsEarlyFetchResponse(options)) waits.push('earlyFetch');
+  return waits;
 }
 
 /** Kafka configs by name. `{ 'num.partitions': 3 }` means the same as `num.partitions=3` in a properties file. */
@@ -163,9 +172,12 @@ export function userProperties(options: NodeOptions): Map<string, string> {
   const said = [parseProperties(inFile), propertiesFromEnvironment(environment), overrides];
   const given = resolveProviders(new Map(said.flatMap((source) => [...source])), options);
   if (options.strict !== undefined) given.set(STRICT_CONFIG, String(options.strict));
+  if (options.shortWaits !== undefined) given.set(SHORT_WAITS_CONFIG, String(options.shortWaits));
   if (options.kafkaVersion !== undefined) given.set(KAFKA_VERSION_CONFIG, options.kafkaVersion);
   const isDecided =
-    given.has(QUICK_RESTART_CONFIG) || given.has('process.roles') || isStrict(given);
+    given.has(QUICK_RESTART_CONFIG) ||
+    given.has('process.roles') ||
+    !differsIn(modeOf(given), 'quickRestart');
   if (options.quickRestart === true && !isDecided) given.set(QUICK_RESTART_CONFIG, 'true');
   if (options.docker !== undefined) checkNoOwnListeners(given);
   applyTier(given, options.tier, environment);

@@ -3,8 +3,8 @@
  * node's final config, so it also covers a config that an entry point starts to set later.
  */
 import type { KafkaConfig } from '../broker/core/config/kafka-config.ts';
+import { SHORT_WAITS_CONFIG, STRICT_CONFIG } from '../protocol/config/strict-mode.ts';
 import { KAFKA_VERSION_CONFIG } from '../protocol/kafka-release.ts';
-import { STRICT_CONFIG } from './development-defaults.ts';
 import type { LaunchSpec } from './launch-spec.ts';
 import { DIRECTORY_CONFIGS } from './node-properties.ts';
 
@@ -16,6 +16,7 @@ const REASON_BY_CONFIG: ReadonlyMap<string, string> = new Map([
   ['log.dir', '--data-dir or log.dirs decides where the data is'],
   ['odradek.memory', IN_MEMORY],
   [STRICT_CONFIG, '--strict takes precedence'],
+  [SHORT_WAITS_CONFIG, '--short-waits takes precedence'],
   [KAFKA_VERSION_CONFIG, '--kafka-version takes precedence'],
   ['odradek.tier', '--tier takes precedence'],
   [ADMIN_LISTENER, "--admin-port decides the admin server's port"],

@@ -17,6 +17,10 @@ export function addCompose(program: Command): void {
       '--keep <service>',
       'leave a service its own image; may be repeated (default: $ODRADEK_KEEP)',
     )
+    .option(
+      '--short-waits',
+      "shorten Kafka's rebalance and Fetch waits (default: $ODRADEK_SHORT_WAITS)",
+    )
     .allowUnknownOption()
     .addHelpText(
       'after',

@@ -1,4 +1,5 @@
 /** `odradek compose`: runs the user's `docker compose` with one more file, which puts Odradek's image into the project. */
+
 import { existsSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { isAbsolute, join } from 'node:path';
@@ -32,6 +33,7 @@ import { imagePrograms, localImageName } from '../../containers/docker/image-sou
 import { hiddenTargets, overrideFileText } from '../../containers/docker/override-file.ts';
 import { planProject, type ServicePlan } from '../../containers/docker/project-plan.ts';
 import { entriesOf } from '../../containers/image/container-listeners.ts';
+import { parseShortWaits, SHORT_WAITS_VARIABLE } from '../../start/short-waits.ts';
 import {
   type ExitStatus,
   exitLike,
@@ -85,6 +87,9 @@ async function runInProject(
   const kept = options.get('keep') ?? entriesOf(project.variable('ODRADEK_KEEP'));
   const given = options.get('image')?.at(-1) || project.variable('ODRADEK_IMAGE') || undefined;
   const plans = planProject(project, kept, { programs: imagePrograms(), tools: TOOL_SYNTAX });
+  const shortWaits = options.has('short-waits')
+    ? hasFlag(options, 'short-waits')
+    : parseShortWaits(project.variable(SHORT_WAITS_VARIABLE));
   const image = given ?? localImageName();
   const [compose, platform, isPresent, containers] = await inOrder([
     findCompose(),
@@ -107,7 +112,12 @@ async function runInProject(
   const isDown = command === 'down';
   writeFileSync(
     file,
-    overrideFileText(plans, { ...settings, isDown, projectDirectory: project.directory }),
+    overrideFileText(plans, {
+      ...settings,
+      isDown,
+      shortWaits,
+      projectDirectory: project.directory,
+    }),
     { mode: 0o600 },
   );
   const words = [...compose, ...projectOptions(project, file), ...args.passed];

@@ -18,9 +18,10 @@ import {
 } from '../../containers/compose/file/project.ts';
 import { exitIfOutputIsStuck } from '../../platform/process/non-blocking-output.ts';
 import { LazyPinoLogger } from '../../platform/process/pino-logger.ts';
+import { differsIn, modeOf } from '../../protocol/config/strict-mode.ts';
 import { tellParent } from '../../start/children/spawn-start.ts';
 import { findLogDirs, linkNotFollowed } from '../../start/delete-data.ts';
-import { isStrict, QUICK_RESTART_CONFIG } from '../../start/development-defaults.ts';
+import { QUICK_RESTART_CONFIG } from '../../start/development-defaults.ts';
 import { readNodeConfig } from '../../start/node-config.ts';
 import { TOOL_SYNTAX } from '../rpk/tool-syntax.ts';
 import type { Announcer } from '../start/announce.ts';
@@ -51,12 +52,15 @@ export async function startCompose(options: OptionValues, announce: Announcer): 
     logLevel,
     kafkaVersion,
     strict,
+    shortWaits: options['shortWaits'],
     tools: TOOL_SYNTAX,
     skipped: options['composeSkip'] ?? [],
     ...storageOf(options, project),
     overrides,
     defaults: new Map(
-      options['quickRestart'] && !isStrict(overrides) ? [[QUICK_RESTART_CONFIG, 'true']] : [],
+      options['quickRestart'] && differsIn(modeOf(overrides), 'quickRestart')
+        ? [[QUICK_RESTART_CONFIG, 'true']]
+        : [],
     ),
     testing: options['testing'] && {
       host: new (await import('../../testing/host/broker-host.ts')).BrokerHost(),

@@ -1,5 +1,7 @@
 /** Defines `odradek run` and its options. */
+
 import { type Command, InvalidArgumentError } from 'commander';
+import { SHORT_WAITS_VARIABLE } from '../../start/short-waits.ts';
 import { printJson, printNote } from '../output.ts';
 import {
   addBrokerOptions,
@@ -44,6 +46,8 @@ export function addRun(program: Command): Command {
       const [audit, { env: variables = [], testcontainers, replaceAll: _, ...options }] =
         takeAuditOptions(run, others, faults !== null);
       const showsLog = run.getOptionValueSource('logLevel') !== 'default';
+      // The command's own brokers, such as those of `@EmbeddedKafka`, get short waits too.
+      if (options['shortWaits'] === true) process.env[SHORT_WAITS_VARIABLE] = 'true';
       const source = testcontainers ? await containerSource(run, options) : undefined;
       const printer = { note: printNote, json: printJson };
       const settings = { options, variables, showsLog, audit, source, printer };

@@ -13,7 +13,7 @@ const HEADINGS: Readonly<Record<string, string>> = {
   'Services beside the broker:':
     'console registry schema-registry rest connect connect-port connect-worker connect-plugin',
   'Topics and data:': 'data-dir tier memory from topic topics',
-  'Broker configuration:': 'config brokers override strict kafka-version',
+  'Broker configuration:': 'config brokers override strict short-waits kafka-version',
   'Debugging:': 'log-level testing record record-megabytes',
 };
 

@@ -6,7 +6,13 @@ import { printNote } from '../output.ts';
 import { addBrokerOptions, overridesOf } from '../start/broker-options.ts';
 
 /** The broker options that apply to every container. */
-const FOR_CONTAINERS: readonly string[] = ['kafkaVersion', 'override', 'strict', 'logLevel'];
+const FOR_CONTAINERS: readonly string[] = [
+  'kafkaVersion',
+  'override',
+  'strict',
+  'shortWaits',
+  'logLevel',
+];
 
 export function testcontainersOption(): Option {
   const text = 'replace the Kafka containers of a Testcontainers suite with brokers';
@@ -31,9 +37,9 @@ export async function containerSource(run: Command, options: OptionValues): Prom
   }
   const { testcontainersSource } = await import('../../containers/testcontainers/source.ts');
   const { TOOL_SYNTAX: tools } = await import('../rpk/tool-syntax.ts');
-  const { kafkaVersion, logLevel, strict } = options;
+  const { kafkaVersion, logLevel, strict, shortWaits } = options;
   return testcontainersSource({
-    ...{ tools, kafkaVersion, logLevel, strict, printNote },
+    ...{ tools, kafkaVersion, logLevel, strict, shortWaits, printNote },
     overrides: overridesOf(options),
     replacesAll: isGiven('replaceAll'),
     showsLog: isGiven('logLevel'),

@@ -85,6 +85,7 @@ function addNodeOptions(command: Command, isTemporary: boolean): Command {
     .option('--tls', 'require TLS, with a generated CA whose path is printed at startup')
     .option('-o, --override <key=value>', 'set a broker config; may be repeated', collect, [])
     .option('--strict', "use Apache Kafka's behaviour and defaults where Odradek is more lenient")
+    .option('--short-waits', "shorten Kafka's rebalance and Fetch waits, also with --strict")
     .option(
       '--kafka-version <version>',
       'offer only the APIs and features of this Kafka release, such as 3.6',

@@ -10,6 +10,7 @@ const FOR_STACKS = [
   'memory',
   'override',
   'strict',
+  'shortWaits',
   'kafkaVersion',
   'logLevel',
   'testing',

@@ -44,7 +44,15 @@ export type ContainerArguments = {
 /** The options that can change the output of `--print-config`. */
 const PRINTED_FLAGS: readonly string[] = [
   ...['--container', '--print-config', '--config', '--override', '--strict', '--kafka-version'],
-  ...['--data-dir', '--memory', '--tier', '--admin-port', '--console', '--registry'],
+  ...[
+    '--data-dir',
+    '--memory',
+    '--tier',
+    '--admin-port',
+    '--console',
+    '--registry',
+    '--short-waits',
+  ],
 ];
 
 /**

@@ -125,6 +125,7 @@ function plainOptionsOf(options: OptionValues, environment: Environment): StartO
     quickRestart: options['quickRestart'],
     docker: options['docker'],
     strict: options['strict'],
+    shortWaits: options['shortWaits'],
     kafkaVersion: options['kafkaVersion'],
     tier: options['tier'],
     dataDir: options['dataDir'],

@@ -27,7 +27,7 @@ export type ComposeArguments = {
 type Token = NonNullable<ReturnType<typeof parseArgs>['tokens']>[number];
 
 /** Each entry is `[SHORT,]LONG`, followed by `=` if the option takes a value. */
-const OWN_OPTIONS = 'image= keep=';
+const OWN_OPTIONS = 'image= keep= short-waits';
 const FILE_OPTIONS = 'f,file= env-file= p,project-name=';
 const GLOBAL_OPTIONS = `${OWN_OPTIONS} ${FILE_OPTIONS} profile= project-directory= ansi= no-ansi progress= parallel=
   all-resources compatibility dry-run verbose h,help v,version`;

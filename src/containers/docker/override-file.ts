@@ -2,8 +2,10 @@
  * Writes the Compose file that puts Odradek's image into a project. Compose merges mounts by their target, so an empty
  * `tmpfs` takes the place of each mount with Kafka's data. A recreated container inherits no `tmpfs`, in either direction.
  */
+
 import { existsSync } from 'node:fs';
 import { isAbsolute, posix, relative, sep } from 'node:path';
+import { SHORT_WAITS_VARIABLE } from '../../start/short-waits.ts';
 import { repositoryOf, TOOLBOX_IMAGE } from '../compose/roles.ts';
 import { imageOf } from '../compose/service-image.ts';
 import { REPLACES_VARIABLE } from '../image/images.ts';
@@ -25,6 +27,7 @@ export type OverrideSettings = {
   /** Whether the command is `down`, which must not count Kafka's volumes among those that it may delete. */
   readonly isDown: boolean;
   readonly projectDirectory: string;
+  readonly shortWaits?: boolean | undefined;
 };
 
 export function overrideFileText(
@@ -132,7 +135,7 @@ function replacedFields(
   plan: ServicePlan,
   { data, variables, fields }: Replacement,
   hidden: readonly string[],
-  { image, isPulled, platform, pullPolicy }: OverrideSettings,
+  { image, isPulled, platform, pullPolicy, shortWaits }: OverrideSettings,
 ): object {
   const isBroker = plan.part === 'broker';
   const source = data.survivesDown ? { source: ownVolumeOf(plan) } : {};
@@ -146,6 +149,7 @@ function replacedFields(
       ...variables,
       [REPLACES_VARIABLE]: plan.image,
       ...(isBroker && { ODRADEK_LOG_DIR: `${OWN_VOLUME}/data` }),
+      ...(isBroker && shortWaits !== undefined && { [SHORT_WAITS_VARIABLE]: String(shortWaits) }),
     },
     volumes: [
       ...emptyMounts(plan, isCovered ? hidden : [...hidden, IMAGE_VOLUME]),

@@ -5,7 +5,7 @@
 import { UserError } from '../../base/user-error.ts';
 import { type HostAndPort, hostAndPortText, isAnyHost } from '../../protocol/config/endpoints.ts';
 import { isLoopback } from '../../services/client-listener.ts';
-import { NO_REBALANCE_DELAY, shortHeartbeatConfigs } from '../../start/development-defaults.ts';
+import { shortWaitConfigs } from '../../start/short-waits.ts';
 import type { Warn } from './container-files.ts';
 import { entriesOf, hostOf } from './container-listeners.ts';
 import { DEFAULT_CLUSTER_ID } from './data-volumes.ts';
@@ -61,7 +61,7 @@ export function joinSeeds(properties: Map<string, string>, node: RedpandaNode, w
     append(properties, 'listeners', `CONTROLLER://${bound}`);
     append(properties, 'advertised.listeners', `CONTROLLER://${ownAddress}`);
   }
-  for (const [key, value] of [...NO_REBALANCE_DELAY, ...shortHeartbeatConfigs(properties)]) {
+  for (const [key, value] of shortWaitConfigs(properties, ['rebalanceDelay', 'heartbeats'])) {
     properties.set(key, value);
   }
   properties.set('controller.listener.names', 'CONTROLLER');

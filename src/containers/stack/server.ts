@@ -23,6 +23,7 @@ export type StackSettings = {
   readonly kafkaVersion?: string | undefined;
   /** Default: on for Kafka's images. It is off for Redpanda, which has none of Apache Kafka's delays. */
   readonly strict?: boolean | undefined;
+  readonly shortWaits?: boolean | undefined;
   /** The directory in which each broker or cluster gets its own. Default, and with `testing`: the data is in memory. */
   readonly dataDir?: string | undefined;
   /** Runs the brokers with faults and an audit. */

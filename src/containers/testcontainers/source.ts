@@ -19,7 +19,7 @@ const PARENT_BYTES_MAX = 70;
 
 export type SourceOptions = Pick<
   EngineSettings,
-  'tools' | 'logLevel' | 'overrides' | 'kafkaVersion' | 'strict' | 'replacesAll'
+  'tools' | 'logLevel' | 'overrides' | 'kafkaVersion' | 'strict' | 'shortWaits' | 'replacesAll'
 > & {
   readonly showsLog: boolean;
   readonly printNote: (line: string) => void;

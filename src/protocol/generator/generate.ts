@@ -17,6 +17,7 @@ import { emitWriters } from './emit-writer.ts';
 import { emitFeatureRows, emitKafkaVersion, emitReleaseRows } from './feature-rows.ts';
 import { type Message, parseSchema } from './parse-schema.ts';
 import { withRemovedVersions } from './removed-versions.ts';
+import { STRICT_MODE_PAGE, withStrictModeList } from './strict-mode-list.ts';
 import { type ApiRow, emitApis, emitErrors, parseApis, parseErrors } from './tables.ts';
 
 const OUTPUT = 'src/protocol/generated';
@@ -189,6 +190,10 @@ export function generateAll(root: string = packageRoot): Map<string, string> {
     version,
   );
   for (const page of pages) files.set(...page);
+  files.set(
+    STRICT_MODE_PAGE,
+    withStrictModeList(readFileSync(join(root, STRICT_MODE_PAGE), 'utf8')),
+  );
   files.set(`${OUTPUT}/kafka-version.ts`, emitKafkaVersion(version));
   files.set(`${OUTPUT}/feature-rows.ts`, emitFeatureRows(table('features.table')));
   files.set(

@@ -56,6 +56,11 @@ func WithStrict() Option {
 	return withArgs("--strict")
 }
 
+// WithShortWaits shortens the waits for rebalances and pending fetches, also in strict mode.
+func WithShortWaits() Option {
+	return withArgs("--short-waits")
+}
+
 // WithKafkaVersion offers clients only the APIs and features of an Apache Kafka release, such as "3.6".
 func WithKafkaVersion(version string) Option {
 	return withArgs("--kafka-version=" + version)

@@ -54,6 +54,11 @@ export type StartBrokerOptions = ServiceOptions & {
    */
   readonly strict?: boolean;
   /**
+   * Shortens the waits for rebalances and pending fetches, also in strict mode. Default: the variable `ODRADEK_SHORT_WAITS`,
+   * or else true outside strict mode.
+   */
+  readonly shortWaits?: boolean;
+  /**
    * A release of Apache Kafka from `'3.0'` on. Clients get only its APIs, API versions and features, so that a test fails
    * on what an older production cluster lacks. Default: the latest release.
    */

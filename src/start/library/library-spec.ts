@@ -20,6 +20,7 @@ const COMMON_OPTION_TYPES = {
   connect: 'any',
   config: 'object',
   strict: 'boolean',
+  shortWaits: 'boolean',
   kafkaVersion: 'string',
   users: 'object',
   tls: 'boolean',
@@ -91,6 +92,7 @@ function commonSpec(
   const { host, dataDir, adminPort, console, strict, kafkaVersion, unref, record, users } = options;
   return {
     ...{ host, dataDir, adminPort, console, strict, kafkaVersion, unref, record },
+    shortWaits: options.shortWaits,
     overrides: overridesFrom(options.config ?? {}),
     users: users && new Map(Object.entries(users)),
     tls: options.tls === true ? 'temporary' : undefined,

@@ -21,6 +21,8 @@ export type HostedBrokerOptions<Values extends TopicValues = TopicValues> = {
   readonly config?: ConfigOptions;
   /** Uses Apache Kafka's behaviour and defaults where Odradek is faster or more lenient. Default: false. */
   readonly strict?: boolean;
+  /** Shortens the waits for rebalances and pending fetches, also in strict mode. */
+  readonly shortWaits?: boolean;
   /** Offers only the APIs and features of this Apache Kafka release, such as `'3.6'`. Default: the newest. */
   readonly kafkaVersion?: string;
   /** The client port of each broker, where 0 selects a free port. Several ports start a cluster. Default: free ports. */

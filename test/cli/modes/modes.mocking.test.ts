@@ -39,6 +39,7 @@ const OPTIONS: readonly (readonly [args: string, decisions: string, fact: RegExp
   ['--tls',                              '++++ ++ xxw xx +xx +', /^listeners=SSL:/m],
   ['--override num.partitions=7',        '++++ ++ ++w ++ +++ +', /num.partitions(=|' => ')7/],
   ['--strict',                           '++++ ++ ++w ++ +++ +', /strict(=|: )true/],
+  ['--short-waits',                      '++++ ++ ++w ++ +++ +', /short.?waits(=|: )true/i],
   ['--kafka-version 3.8',                '++++ ++ ++w ++ +++ +', /version(=|: ')3.8/i],
   ['--log-level error',                  '++++ ++ +w+ ++ +++ +', /logLevel: 'error'/],
   ['--testing',                          '++++ ++ +ww ++ ++x +', /hasControls: true/],
@@ -174,7 +175,7 @@ describe('overrides', () => {
     'testing',
     'runCompose',
   ];
-  const OWN = '--strict --kafka-version 3.8 --data-dir other';
+  const OWN = '--strict --short-waits --kafka-version 3.8 --data-dir other';
   const cases: readonly (readonly [Mode, string])[] = [
     ...ALL_MODES.filter((it) => !omitted.includes(it)).map((it) => [it, ''] as const),
     ['plain', `${OWN} --admin-port 19644 --console --registry http://r:1 --docker`],

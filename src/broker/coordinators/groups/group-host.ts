@@ -303,7 +303,8 @@ function groupConfig(config: KafkaConfig): GroupConfig {
     writeTimeoutMs: config.int('offsets.commit.timeout.ms'),
     evictOnDisconnect: config.boolean('odradek.group.evict.on.disconnect'),
     quickRestart: config.boolean('odradek.group.quick.restart'),
-    isStrict: config.isStrict,
+    isStrict: !config.differsIn('promptAssignment'),
+    hasShortHeartbeats: config.differsIn('heartbeats'),
     writesUntaggedOffsets:
       config.kafkaRelease !== null &&
       (config.kafkaRelease.maxLevelByFeature.get(METADATA_VERSION_FEATURE) ?? 0) <

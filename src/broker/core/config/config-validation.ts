@@ -365,7 +365,11 @@ export function validateBrokerConfig(
     for (const [name, text] of overrides) {
       const definition = findBrokerDefinitionIn(broker.kafkaRelease, name);
       if (definition === undefined) continue;
-      if (broker.isStrict && text !== stored.get(name) && repeatsEntry(definition, text)) {
+      if (
+        !broker.differsIn('repeatedEntry') &&
+        text !== stored.get(name) &&
+        repeatsEntry(definition, text)
+      ) {
         return invalidConfig(`Configuration '${name}' values must not be duplicated.`);
       }
       parseConfigValue(definition, text);

@@ -38,6 +38,12 @@ import {
   type SecurityProtocolName,
 } from '../../../protocol/config/endpoints.ts';
 import {
+  type Difference,
+  differsIn,
+  type Mode,
+  modeOf,
+} from '../../../protocol/config/strict-mode.ts';
+import {
   definitionsIn,
   findBrokerDefinitionIn,
   KAFKA_VERSION_CONFIG,
@@ -66,8 +72,6 @@ export class KafkaConfig {
   readonly isController: boolean;
   /** True for a single-node quorum without a controller listener. */
   readonly isStandalone: boolean;
-  /** `odradek.strict`: the node gives up the departures from Apache Kafka that make a client's work easier. */
-  readonly isStrict: boolean;
   /** `odradek.kafka.version`: the release whose APIs and features the node is limited to, or null. */
   readonly kafkaRelease: KafkaRelease | null;
   readonly logDirs: readonly string[];
@@ -87,6 +91,7 @@ export class KafkaConfig {
   /** The address of the admin HTTP server; null if it is disabled. */
   readonly adminListener: HostAndPort | null;
 
+  private readonly mode: Mode;
   private readonly parsed: Map<string, ParsedConfig>;
   readonly hostName: string;
   /** The most recent result of `withDynamic`, as a cache. */
@@ -125,7 +130,7 @@ export class KafkaConfig {
     checkListenerPrincipalBuilders(staticProperties);
 
     this.nodeId = this.int('node.id');
-    this.isStrict = this.boolean('odradek.strict');
+    this.mode = modeOf(staticProperties);
     const roles = this.list('process.roles');
     this.isBroker = roles.includes('broker');
     this.isController = roles.includes('controller');
@@ -159,6 +164,11 @@ export class KafkaConfig {
       this.quorumBootstrapServers.length === 0;
     this.interBrokerListenerName = this.decideInterBrokerListener(protocolByName);
     checkKafkaConfig(this);
+  }
+
+  /** Returns whether the node departs from Apache Kafka in a case that strict mode removes. */
+  differsIn(difference: Difference): boolean {
+    return differsIn(this.mode, difference);
   }
 
   /**

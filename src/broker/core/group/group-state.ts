@@ -44,6 +44,8 @@ export type GroupConfig = {
   readonly quickRestart: boolean;
   /** `odradek.strict`: heartbeat intervals are never shortened, and the assignment interval always applies. */
   readonly isStrict: boolean;
+  /** Whether the configured heartbeat intervals may be the launcher's short ones. Default: `!isStrict`. */
+  readonly hasShortHeartbeats?: boolean;
   /** True if `odradek.kafka.version` names a release whose offset records have no tagged fields. */
   readonly writesUntaggedOffsets?: boolean;
   readonly consumer: ConsumerGroupConfig;

@@ -65,10 +65,10 @@ export function handleMetadata(
   const brokerCount = brokers.filter(({ fenced }) => !fenced).length;
   const topics = missing.map((name) => autoTopic(name, broker.config, brokerCount));
   const creation = { topics, timeoutMs: 0, validateOnly: false };
-  const { isStrict } = broker.config;
-  const ticket = isStrict ? NO_TICKET : broker.tickets.open(context.ticket, followUp);
+  const waits = broker.config.differsIn('createdTopic');
+  const ticket = waits ? broker.tickets.open(context.ticket, followUp) : NO_TICKET;
   broker.channel.sendFor(context, ticket, createTopics, creation, CREATE_TIMEOUT_MS);
-  if (isStrict) respondToMetadata(broker, followUp);
+  if (!waits) respondToMetadata(broker, followUp);
 }
 
 function requestError(context: RequestContext, request: MetadataRequest): number {
@@ -234,7 +234,7 @@ function describeTopics(
 function unknownTopicError(broker: ClusterPorts, request: MetadataRequest, name: string): number {
   const { config, image } = broker;
   const isCreated = mayCreate(broker, request) && name !== CLUSTER_METADATA_TOPIC_NAME;
-  if (!isCreated || !config.isStrict || !config.boolean('odradek.strict.zookeeper'))
+  if (!isCreated || config.differsIn('createdTopic') || !config.boolean('odradek.strict.zookeeper'))
     return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
   const brokerCount = [...image.brokers.values()].filter(({ fenced }) => !fenced).length;
   return autoTopic(name, config, brokerCount).replicationFactor > brokerCount

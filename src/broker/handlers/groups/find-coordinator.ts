@@ -35,7 +35,7 @@ export function handleFindCoordinator(
     (key) => authorizationError(broker, context, request.keyType, key) === ErrorCode.NONE,
   );
   const topic = hasAllowed ? findInternalTopic(broker, context, request) : null;
-  if (topic !== null && !broker.config.isStrict) {
+  if (topic !== null && broker.config.differsIn('createdCoordinator')) {
     topic.await(broker.tickets.open(context.ticket, followUp));
     return;
   }

@@ -25,7 +25,8 @@ export function handleJoinGroup(
   const { apiVersion, requester, ticket } = context;
   const { groupId, sessionTimeoutMs } = request;
   const library = libraryNamed(requester.clientSoftwareName);
-  const needsMetadata = hasTrait(library, 'joinsWithoutMetadata') && !broker.config.isStrict;
+  const needsMetadata =
+    hasTrait(library, 'joinsWithoutMetadata') && broker.config.differsIn('kafkaPythonDelay');
   const command = {
     kind: 'join',
     ticket,

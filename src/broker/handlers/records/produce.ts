@@ -53,7 +53,8 @@ export function handleProduce(
     broker.connections.block(context.requester.connectionId, context.ticket);
   }
   request.topicData = withoutDuplicates(request.topicData);
-  if (broker.config.isStrict && rejectIfMalformed(broker, context, request)) return;
+  if (!broker.config.differsIn('malformedBatch') && rejectIfMalformed(broker, context, request))
+    return;
   if (broker.schemas.isEnabled && deferUntilSchemasLoaded(broker, context, request)) return;
   if (!deferUntilChecked(broker, context, request)) produceInTransaction(broker, context, request);
 }

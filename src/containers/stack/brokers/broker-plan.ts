@@ -4,9 +4,10 @@ import { parseProperties } from '../../../base/text/properties.ts';
 import { UserError } from '../../../base/user-error.ts';
 import { propertiesFromEnvironment } from '../../../platform/config/environment.ts';
 import type { HostAndPort } from '../../../protocol/config/endpoints.ts';
+import { SHORT_WAITS_CONFIG, STRICT_CONFIG } from '../../../protocol/config/strict-mode.ts';
 import { KAFKA_VERSION_CONFIG } from '../../../protocol/kafka-release.ts';
-import { STRICT_CONFIG } from '../../../start/development-defaults.ts';
 import { jaasProperties } from '../../../start/jaas-file.ts';
+import { parseShortWaits, SHORT_WAITS_VARIABLE } from '../../../start/short-waits.ts';
 import { NeedsDockerError } from '../../errors.ts';
 import { entriesOf, listenerNameOf, protocolsOf } from '../../image/container-listeners.ts';
 import { type ImageBroker, kafkaBroker, redpandaBroker } from '../../image/image-broker.ts';
@@ -108,6 +109,7 @@ export function planBroker(call: ServerCall, context: ServerContext): BrokerPlan
     ...[...settings.overrides].filter(([key]) => !QUORUM_CONFIG.test(key)),
   ]);
   if (settings.strict === true) properties.set(STRICT_CONFIG, 'true');
+  if (settings.shortWaits === true) properties.set(SHORT_WAITS_CONFIG, 'true');
   if (settings.kafkaVersion !== undefined)
     properties.set(KAFKA_VERSION_CONFIG, settings.kafkaVersion);
   return {
@@ -180,8 +182,10 @@ function imageDefaults(
     ([key, it]) => key.endsWith('sasl.enabled.mechanisms') && it.includes('SCRAM'),
   );
   const needsScram = security !== undefined || (usesScram && zookeeper !== undefined);
+  const shortWaits = parseShortWaits(container.variables.get(SHORT_WAITS_VARIABLE));
   return new Map([
     [STRICT_CONFIG, String(settings.strict ?? !isRedpanda)],
+    ...(shortWaits === undefined ? [] : [[SHORT_WAITS_CONFIG, String(shortWaits)] as const]),
     [KAFKA_VERSION_CONFIG, servedRelease(container.image, needsScram)],
     ['odradek.later.topic.configs', String(isRedpanda && settings.kafkaVersion === undefined)],
     ['odradek.strict.zookeeper', String(zookeeper !== undefined)],

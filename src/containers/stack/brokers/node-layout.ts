@@ -6,16 +6,12 @@ import { randomUUID } from 'node:crypto';
 import { jaasKeyOf } from '../../../broker/core/config/listener-config.ts';
 import type { Login } from '../../../client/caller-authorization.ts';
 import { hostAndPortText } from '../../../protocol/config/endpoints.ts';
+import { differsIn, modeOf } from '../../../protocol/config/strict-mode.ts';
 import { jaasConfigText } from '../../../protocol/sasl/jaas.ts';
 import { PLAIN_MODULE } from '../../../protocol/sasl/login-modules.ts';
-import {
-  EARLY_FETCH_RESPONSE,
-  isStrict,
-  NO_REBALANCE_DELAY,
-  SHORT_CLUSTER_TIMEOUTS,
-  shortHeartbeatConfigs,
-} from '../../../start/development-defaults.ts';
+import { SHORT_CLUSTER_TIMEOUTS } from '../../../start/development-defaults.ts';
 import { NODE_USER } from '../../../start/security/node-security.ts';
+import { ALL_WAITS, shortWaitConfigs } from '../../../start/short-waits.ts';
 import { protocolsOf } from '../../image/container-listeners.ts';
 import type { Properties } from '../../shell/machine.ts';
 import type { BrokerPlan } from './broker-plan.ts';
@@ -63,7 +59,8 @@ export function memberProperties(
   const inner = bound.length > 0 ? [onLoopback(INNER_LISTENER, port)] : [];
   const controller = voters.has(nodeId) ? [onLoopback(CONTROLLER, voters.get(nodeId)!)] : [];
   const properties = new Map([
-    ...memberDefaults(plan.properties),
+    ...shortWaitConfigs(plan.properties, ALL_WAITS),
+    ...timeoutDefaults(plan.properties),
     ...withInnerSecurity(plan, login),
   ]);
   for (const key of ['broker.id', 'security.inter.broker.protocol']) properties.delete(key);
@@ -84,16 +81,10 @@ export function memberProperties(
 }
 
 /** Clients cannot observe how long an election takes to begin, so even strict mode shortens it. */
-function memberDefaults(properties: Properties): (readonly [string, string])[] {
-  if (isStrict(properties))
+function timeoutDefaults(properties: Properties): readonly (readonly [string, string])[] {
+  if (!differsIn(modeOf(properties), 'clusterTimeouts'))
     return SHORT_CLUSTER_TIMEOUTS.filter(([key]) => key.includes('.election.'));
-  const setsTimeouts = SHORT_CLUSTER_TIMEOUTS.some(([key]) => properties.has(key));
-  return [
-    EARLY_FETCH_RESPONSE,
-    ...NO_REBALANCE_DELAY,
-    ...shortHeartbeatConfigs(properties),
-    ...(setsTimeouts ? [] : SHORT_CLUSTER_TIMEOUTS),
-  ];
+  return SHORT_CLUSTER_TIMEOUTS.some(([key]) => properties.has(key)) ? [] : SHORT_CLUSTER_TIMEOUTS;
 }
 
 function clientListeners({ listeners }: BrokerPlan): { bound: string[]; advertised: string[] } {

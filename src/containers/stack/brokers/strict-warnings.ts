@@ -1,6 +1,6 @@
 /** Warns about a broker that works here, although the real image's broker would refuse to start or have no groups. */
 import { propertiesFromEnvironment } from '../../../platform/config/environment.ts';
-import { isStrict } from '../../../start/development-defaults.ts';
+import { modeOf } from '../../../protocol/config/strict-mode.ts';
 import { entriesOf, listenerNameOf } from '../../image/container-listeners.ts';
 import { MOUNTED_CONFIGS } from '../../image/container-options.ts';
 import { isBitnami } from '../../image/images.ts';
@@ -19,7 +19,7 @@ export function strictWarnings(
   isAlone: boolean,
   { container: { image, files } }: ServerContext,
 ): string[] {
-  if (plan.isRedpanda || image.vendor === 'odradek' || !isStrict(plan.properties)) return [];
+  if (plan.isRedpanda || image.vendor === 'odradek' || !modeOf(plan.properties).isStrict) return [];
   const hasFile = call.configFile !== undefined || files.list(MOUNTED_CONFIGS).length > 0;
   // Unlike `plan.given`, the variables do not have the controller listener that Odradek derives.
   const configs = hasFile

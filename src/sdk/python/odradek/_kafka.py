@@ -29,6 +29,7 @@ def start(
     ports: Sequence[int] | None = None,
     config: Config | None = None,
     strict: bool = False,
+    short_waits: bool = False,
     kafka_version: str | None = None,
     schema_registry: bool = False,
     rest: bool = False,
@@ -50,6 +51,7 @@ def start(
     :param ports: The client port of each broker, where 0 selects a free port. The default is free ports.
     :param config: Broker configs, such as ``{"num.partitions": 3}``.
     :param strict: Whether clients see Apache Kafka's behaviour and defaults where Odradek is faster or more lenient.
+    :param short_waits: Whether to shorten the waits for rebalances and pending fetches, also in strict mode.
     :param kafka_version: An Apache Kafka release, such as ``"3.6"``. Clients get only its APIs and features.
     :param schema_registry: Whether to start the schema registry.
     :param rest: Whether to start the REST proxy.
@@ -74,6 +76,8 @@ def start(
         options.append("--port=0")
     if strict:
         options.append("--strict")
+    if short_waits:
+        options.append("--short-waits")
     if kafka_version is not None:
         options.append(f"--kafka-version={kafka_version}")
     by_name = topics if isinstance(topics, Mapping) else dict.fromkeys(topics, Topic())

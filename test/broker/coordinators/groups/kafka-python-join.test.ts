@@ -6,6 +6,7 @@ it.each([
   ['kafka-python', {}, 100],
   ['librdkafka', {}, 0],
   ['kafka-python', { 'odradek.strict': 'true' }, 0],
+  ['kafka-python', { 'odradek.strict': 'true', 'odradek.short.waits': 'true' }, 100],
   ['kafka-python', { 'group.initial.rebalance.delay.ms': '500' }, 500],
 ])(
   'a new group of %s with the configs %j waits %i ms',

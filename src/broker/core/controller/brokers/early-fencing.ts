@@ -21,7 +21,7 @@ export function decideBrokerDisconnected(context: ControllerContext, brokerId: n
   const broker = image.brokers.get(brokerId);
   if (broker === undefined || broker.fenced || byBroker.has(brokerId)) return;
   if (fencedEpochs.get(brokerId) === broker.brokerEpoch) return;
-  if (config.isStrict && !config.isSet(TIMEOUT_CONFIG)) return;
+  if (!config.differsIn('earlyFencing') && !config.isSet(TIMEOUT_CONFIG)) return;
   const timeoutMs = config.int(TIMEOUT_CONFIG);
   byBroker.set(brokerId, {
     countsFromMs: nowMs + IN_TRANSIT_FRACTION * timeoutMs,

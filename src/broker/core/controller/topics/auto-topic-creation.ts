@@ -57,7 +57,8 @@ export function missingReplicas(
 /** Returns the replication factor up to which replicas are added to a topic, or 0 if none are. */
 function growingFactor(topic: string, config: KafkaConfig): number {
   if (topic === REMOTE_LOG_METADATA_TOPIC_NAME) {
-    return config.isStrict || metadataTopicSettings(config).replicationFactor !== null
+    return !config.differsIn('internalReplicas') ||
+      metadataTopicSettings(config).replicationFactor !== null
       ? 0
       : REMOTE_METADATA_REPLICAS;
   }
@@ -124,7 +125,7 @@ function remoteMetadataTopic(
   brokerCount: number,
 ): CreateTopicsRequestCreatableTopic {
   const settings = metadataTopicSettings(config);
-  const available = config.isStrict ? Infinity : Math.max(1, brokerCount);
+  const available = config.differsIn('internalReplicas') ? Math.max(1, brokerCount) : Infinity;
   return {
     name: REMOTE_LOG_METADATA_TOPIC_NAME,
     numPartitions: settings.numPartitions,
@@ -175,5 +176,5 @@ function atMostBrokers(config: KafkaConfig, name: string, brokerCount: number): 
 
 /** Returns whether a replication factor applies as it is, however few brokers there are. */
 function isExact(config: KafkaConfig, name: string): boolean {
-  return config.isStrict || config.isSet(name);
+  return !config.differsIn('internalReplicas') || config.isSet(name);
 }

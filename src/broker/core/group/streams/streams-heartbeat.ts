@@ -196,7 +196,8 @@ function withInterval(
 ): StreamsHeartbeatReply {
   const { heartbeatIntervalMs } = groupTimeouts(d, groupId, 'streams');
   const intervalMsMax = isWaiting(member, configured) ? SHORT_HEARTBEAT_INTERVAL_MS : Infinity;
-  const intervalMsMin = d.soft.config.isStrict ? 0 : MISSING_TOPICS_INTERVAL_MS;
+  const { isStrict, hasShortHeartbeats = !isStrict } = d.soft.config;
+  const intervalMsMin = hasShortHeartbeats ? MISSING_TOPICS_INTERVAL_MS : 0;
   const missingTopicsIntervalMs = Math.max(heartbeatIntervalMs, intervalMsMin);
   return {
     response: {

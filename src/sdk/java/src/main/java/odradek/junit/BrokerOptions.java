@@ -55,6 +55,9 @@ public final class BrokerOptions {
         if (annotation.strict()) {
             options.strict();
         }
+        if (annotation.shortWaits()) {
+            options.shortWaits();
+        }
         if (!annotation.kafkaVersion().isEmpty()) {
             options.kafkaVersion(resolve.apply(annotation.kafkaVersion()));
         }
@@ -98,6 +101,12 @@ public final class BrokerOptions {
     /** Turns on strict mode: the broker behaves as Apache Kafka does wherever a client can see a difference. */
     public BrokerOptions strict() {
         arguments.add("--strict");
+        return this;
+    }
+
+    /** Shortens the waits for rebalances and pending fetches, also in strict mode. */
+    public BrokerOptions shortWaits() {
+        arguments.add("--short-waits");
         return this;
     }
 

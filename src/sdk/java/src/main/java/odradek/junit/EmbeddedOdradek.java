@@ -49,6 +49,9 @@ public @interface EmbeddedOdradek {
     /** Turns on strict mode: the broker behaves as Apache Kafka does wherever a client can see a difference. */
     boolean strict() default false;
 
+    /** Shortens the waits for rebalances and pending fetches, also in strict mode. */
+    boolean shortWaits() default false;
+
     /** Offers clients only the APIs and features of an Apache Kafka release, such as {@code "3.6"}. */
     String kafkaVersion() default "";
 

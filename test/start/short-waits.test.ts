@@ -1,0 +1,129 @@
+/** What `--short-waits`, its config and its variable change, and what they leave alone. */
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import { KafkaConfig } from '../../src/broker/core/config/kafka-config.ts';
+import { DIFFERENCES, type Difference } from '../../src/protocol/config/strict-mode.ts';
+import { ErrorCode } from '../../src/protocol/error-codes.ts';
+import { clusterConfigs } from '../../src/start/cluster-configs.ts';
+import { type NodeOptions, nodeProperties } from '../../src/start/node-properties.ts';
+import { SimBroker } from '../simulator/sim-broker.ts';
+
+const DELAY = 'group.initial.rebalance.delay.ms';
+const REMOVED = 'odradek.rebalance.delay.removed';
+const SHORT_WAITS = {
+  'odradek.short.waits': 'true',
+  [DELAY]: '0',
+  [REMOVED]: 'true',
+  'group.streams.initial.rebalance.delay.ms': '0',
+  'group.consumer.heartbeat.interval.ms': '300',
+  'group.consumer.min.heartbeat.interval.ms': '300',
+  'group.share.heartbeat.interval.ms': '300',
+  'group.share.min.heartbeat.interval.ms': '300',
+  'group.streams.heartbeat.interval.ms': '300',
+  'group.streams.min.heartbeat.interval.ms': '300',
+  'odradek.fetch.early.response': 'auto',
+};
+
+const overriding = (configs: Record<string, string>) => ({
+  overrides: new Map(Object.entries(configs)),
+});
+const propertiesOf = (options: NodeOptions) => Object.fromEntries(nodeProperties(options));
+
+afterEach(() => vi.unstubAllEnvs());
+
+describe.each<[string, NodeOptions]>([
+  ['a strict broker', { strict: true, quickRestart: true }],
+  ['a strict container', { strict: true, isContainer: true }],
+  ['a node with its own roles', overriding({ 'process.roles': 'broker' })],
+])('%s', (_, options) => {
+  it('gets the short waits from the option, and nothing else', () => {
+    const expected = { ...propertiesOf(options), ...SHORT_WAITS };
+    expect(propertiesOf(options)).not.toHaveProperty([DELAY]);
+    expect(propertiesOf({ ...options, shortWaits: true })).toEqual(expected);
+  });
+
+  it.each([
+    ['ODRADEK_SHORT_WAITS', 'true'],
+    ['ODRADEK_SHORT_WAITS', '1'],
+    ['KAFKA_ODRADEK_SHORT_WAITS', 'true'],
+  ])('gets them from %s=%s', (name, value) => {
+    expect(propertiesOf({ ...options, environment: { [name]: value } })).toMatchObject(SHORT_WAITS);
+  });
+});
+
+it('a strict cluster gets the short waits, and keeps its timeouts and replication', async () => {
+  const configsOf = async (more: NodeOptions) => {
+    const spec = { cluster: { brokers: 3 }, port: 19_092, memory: true, strict: true, ...more };
+    const configs = await clusterConfigs({ spec, security: {} } as never, false);
+    return configs.map((it) => ({
+      ...Object.fromEntries(it.staticProperties),
+      'odradek.cluster.id': 'random',
+    }));
+  };
+  const expected = (await configsOf({})).map((it) => ({ ...it, ...SHORT_WAITS }));
+  expect(await configsOf({ shortWaits: true })).toEqual(expected);
+});
+
+it("a user's config takes precedence over each short wait", () => {
+  const own = {
+    [DELAY]: '700',
+    'group.consumer.heartbeat.interval.ms': '6000',
+    'odradek.fetch.early.response': 'false',
+  };
+  const properties = propertiesOf({ strict: true, shortWaits: true, ...overriding(own) });
+  expect(properties).toMatchObject({ ...own, 'group.share.heartbeat.interval.ms': '300' });
+  expect(properties).not.toHaveProperty(['group.consumer.min.heartbeat.interval.ms']);
+});
+
+it('a delay that the user has removed does not count as removed by Odradek', () => {
+  expect(propertiesOf({})).toHaveProperty([REMOVED], 'true');
+  expect(propertiesOf(overriding({ [DELAY]: '0' }))).not.toHaveProperty([REMOVED]);
+});
+
+it("the config takes precedence over the variable, and false gives a local broker Kafka's waits", () => {
+  vi.stubEnv('ODRADEK_SHORT_WAITS', 'true');
+  const keys = Object.keys(propertiesOf(overriding({ 'odradek.short.waits': 'false' })));
+  expect(keys.filter((it) => it in SHORT_WAITS)).toEqual(['odradek.short.waits']);
+});
+
+it('an empty variable has no effect, and another word is refused', () => {
+  const withVariable = (value: string) =>
+    propertiesOf({ strict: true, environment: { ODRADEK_SHORT_WAITS: value } });
+  expect(withVariable('')).toEqual(propertiesOf({ strict: true }));
+  expect(() => withVariable('fast')).toThrow('ODRADEK_SHORT_WAITS must be true or false');
+});
+
+it.each<[string, NodeOptions, string[]]>([
+  ['strict mode', { strict: true }, []],
+  [
+    'strict mode with short waits',
+    { strict: true, shortWaits: true },
+    ['rebalanceDelay', 'kafkaPythonDelay', 'heartbeats', 'earlyFetch'],
+  ],
+  ['a local broker', {}, Object.keys(DIFFERENCES)],
+])('the broker applies the right differences in %s', (_, options, expected) => {
+  const config = new KafkaConfig(nodeProperties(options));
+  const all = Object.keys(DIFFERENCES) as Difference[];
+  expect(all.filter((it) => config.differsIn(it))).toEqual(expected);
+});
+
+describe('a strict broker with short waits', () => {
+  const properties = { ...SHORT_WAITS, 'odradek.strict': 'true' };
+
+  it('reports an auto-created topic as unknown at first', () => {
+    const request = { topics: [{ name: 'new' }], allowAutoTopicCreation: true };
+    const { topics } = new SimBroker({ properties }).requestOnce('Metadata', 12, request);
+    expect(topics[0]!.errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+  });
+
+  it('gives Kafka Streams as long as Apache Kafka does to find a missing source topic', () => {
+    const sim = new SimBroker({ properties });
+    sim.requestOnce('FindCoordinator', 6, { coordinatorKeys: ['g'] });
+    sim.runFor(100);
+    const response = sim.requestOnce('StreamsGroupHeartbeat', 0, {
+      ...{ groupId: 'g', memberId: 'a', processId: 'a', rebalanceTimeoutMs: 60_000 },
+      topology: { epoch: 0, subtopologies: [{ subtopologyId: '0', sourceTopics: ['missing'] }] },
+      ...{ activeTasks: [], standbyTasks: [], warmupTasks: [] },
+    });
+    expect(response).toMatchObject({ errorCode: ErrorCode.NONE, heartbeatIntervalMs: 5000 });
+  });
+});
