@@ -147,3 +147,17 @@ it.each(['shop', 'SHOP'])(
     );
   },
 );
+
+it.each<[string, Docker, string | undefined]>([
+  ['--short-waits up -d', {}, 'true'],
+  ['up -d', { dotEnv: 'ODRADEK_SHORT_WAITS=1' }, 'true'],
+  ['--short-waits=false up -d', { dotEnv: 'ODRADEK_SHORT_WAITS=true' }, 'false'],
+  ['up -d', {}, undefined],
+])(
+  'odradek compose %s with %j gives the broker ODRADEK_SHORT_WAITS=%s',
+  async (line, docker, value) => {
+    const { commands, generated } = await compose(line, docker);
+    expect(commands).toEqual(['up -d']);
+    expect(/"ODRADEK_SHORT_WAITS":"(\w+)"/.exec(generated)?.[1]).toBe(value);
+  },
+);

@@ -355,6 +355,17 @@ describe('variables that the real image ignores', () => {
 });
 
 describe('strict mode', () => {
+  it.each(['ODRADEK_SHORT_WAITS', 'KAFKA_ODRADEK_SHORT_WAITS'])(
+    "a container with %s gets short waits, and keeps its own delay and Kafka's responses",
+    async (name) => {
+      const variables = { [name]: 'true', KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS: '7' };
+      const { config } = await start(LOCAL, variables, { strict: true });
+      expect(config.string('odradek.fetch.early.response')).toBe('auto');
+      expect(config.int('group.initial.rebalance.delay.ms')).toBe(7);
+      expect(config.differsIn('createdTopic')).toBe(false);
+    },
+  );
+
   const CONTROLLER = expect.stringContaining('does not start without a controller listener');
   const GROUPS = expect.stringContaining('consumer groups hang');
   const derived = { KAFKA_LISTENERS: '', KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://kafka:9092' };

@@ -394,6 +394,8 @@ describe('security', () => {
 });
 
 describe('as the image', () => {
+  const BROKER_RESOURCE = 4;
+
   async function subscribe(own: DockerRun, ...variables: string[]): Promise<string> {
     const consumer = (await own.kafka(...variables)).client.consumer({ groupId: 'g' });
     onTestFinished(() => consumer.disconnect());
@@ -407,6 +409,21 @@ describe('as the image', () => {
   it('KafkaJS subscribes to a new topic with ZooKeeper, but not with KRaft', async () => {
     expect(await subscribe(run, 'KAFKA_ZOOKEEPER_CONNECT=localhost:2181')).toBe('subscribed');
     expect(await subscribe(run)).toBe('UNKNOWN_TOPIC_OR_PARTITION');
+  });
+
+  it("--short-waits shortens a container's waits, and keeps Kafka's responses", async () => {
+    const own = await DockerRun.start(noDaemon, '--short-waits');
+    onTestFinished(async () => void (await own.end()));
+    expect(await subscribe(own)).toBe('UNKNOWN_TOPIC_OR_PARTITION');
+    const admin = (await own.kafka()).client.admin();
+    onTestFinished(() => admin.disconnect());
+    const [{ nodeId }] = (await admin.describeCluster()).brokers;
+    const configNames = ['group.initial.rebalance.delay.ms'];
+    const { resources } = await admin.describeConfigs({
+      resources: [{ type: BROKER_RESOURCE, name: String(nodeId), configNames }],
+      includeSynonyms: false,
+    });
+    expect(resources[0]!.configEntries).toMatchObject([{ configValue: '0' }]);
   });
 
   it('--override turns strict mode off, and cannot replace the advertised listeners', async () => {

@@ -89,6 +89,7 @@ async function runContainerSteps() {
     writeFileSync(join(cwd, 'the stack.yaml'), JSON.stringify({ services }));
     await step({ INPUT_COMPOSE: 'the stack.yaml' }, 0);
     assert.match(readFileSync(join(cwd, 'address'), 'utf8'), /^http:/);
+    await step({ INPUT_SHORT_WAITS: 'true', INPUT_RUN: 'test "$ODRADEK_SHORT_WAITS" = true' }, 0);
   } finally {
     rmSync(cwd, { recursive: true, force: true });
   }

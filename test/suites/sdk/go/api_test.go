@@ -221,6 +221,17 @@ func TestNewServerLogsAMisspelledConfig(t *testing.T) {
 	equal(t, strings.Contains(printed.String(), "odradektest: unknown config num.partitons"), true)
 }
 
+func TestShortWaitsRemoveTheRebalanceDelayOfStrictMode(t *testing.T) {
+	kafka := odradektest.Start(t, patient, odradektest.WithStrict(), odradektest.WithShortWaits())
+	request := kmsg.NewPtrDescribeConfigsRequest()
+	request.Resources = []kmsg.DescribeConfigsRequestResource{{
+		ResourceType: kmsg.ConfigResourceTypeBroker, ResourceName: "1", ConfigNames: []string{"group.initial.rebalance.delay.ms"},
+	}}
+	response, err := request.RequestWith(t.Context(), connect(t, kafka))
+	equal(t, err, nil)
+	equal(t, *response.Resources[0].Configs[0].Value, "0")
+}
+
 func TestStrictClusterWithPortsLogsMistakes(t *testing.T) {
 	recorder := &logRecorder{T: t}
 	kafka := odradektest.Start(recorder, patient, odradektest.WithStrict(), odradektest.WithPorts(0, 0),

@@ -8,6 +8,7 @@ from urllib.request import ProxyHandler, build_opener
 import odradek
 import pytest
 from confluent_kafka import Consumer, Producer, TopicPartition
+from confluent_kafka.admin import AdminClient, ConfigResource
 from odradek import GroupOffset, OdradekError, Record, Schema, Topic, WaitError
 
 ORDER = {"type": "record", "name": "Order", "fields": [{"name": "id", "type": "long"}]}
@@ -244,3 +245,10 @@ def test_topics_are_created_with_only_a_sasl_listener():
 def test_a_strict_cluster_has_the_replication_factor_of_apache_kafka(kafka):
     cluster = Producer({"bootstrap.servers": kafka.bootstrap_servers}).list_topics(timeout=60)
     assert (len(kafka.brokers), len(cluster.topics["orders"].partitions[0].replicas)) == (2, 1)
+
+
+@pytest.mark.kafka(strict=True, short_waits=True)
+def test_short_waits_remove_the_rebalance_delay_of_strict_mode(kafka):
+    admin = AdminClient({"bootstrap.servers": kafka.bootstrap_servers})
+    [configs] = admin.describe_configs([ConfigResource("broker", "1")]).values()
+    assert configs.result(timeout=60)["group.initial.rebalance.delay.ms"].value == "0"

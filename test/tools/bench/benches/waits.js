@@ -1,6 +1,7 @@
 // Measures an ordinary test with each of eight clients and their default settings: create a topic, receive a record in
 // a new group, and close. Each broker has the defaults with which a developer starts it. Odradek must recognize
-// a library to shorten its wait, so each test also runs with a client id that all libraries share.
+// a library to shorten its wait, so each test also runs with a client id that all libraries share. The sums are also
+// measured with the options that the manual recommends for CI.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { usualLauncher } from '../broker.js';
 import { driverPath } from '../load.js';
@@ -11,6 +12,7 @@ import { CLIENTS, Consumers, OLDER_SARAMA } from '../waits/consumers.js';
 /** A test that takes longer is only waiting, so the next one starts beside it. */
 const STAGGER_MS = 500;
 const KAFKA_DEFAULTS = { 'group.initial.rebalance.delay.ms': '3000' };
+const FOR_CI = ['--strict', '--short-waits'];
 const LIBRARIES = [...CLIENTS, OLDER_SARAMA];
 const withId = (client) => `${client} with a client id`;
 /** The library and the client id of each test, by its label. */
@@ -26,7 +28,7 @@ const SUMS = {
   [`all eight with ${OLDER_SARAMA} and a client id`]: WITH_OLDER_SARAMA.map(withId),
 };
 
-async function openBroker(bench, kind) {
+async function openBroker(bench, kind, options) {
   if (kind === 'kafka') {
     const broker = await bench.start(kind, { configs: KAFKA_DEFAULTS });
     return { address: broker.bootstrap, stop: () => broker.discard() };
@@ -35,7 +37,17 @@ async function openBroker(bench, kind) {
   const [command, ...args] =
     kind === 'kfake'
       ? [driverPath(kind), 'serve']
-      : [process.execPath, launcher, 'start', '--memory', '--port', '0', '--log-level', 'warn'];
+      : [
+          process.execPath,
+          launcher,
+          'start',
+          '--memory',
+          '--port',
+          '0',
+          '--log-level',
+          'warn',
+          ...options,
+        ];
   const { lines, stop } = await startServer(command, args, { address: /(127\.0\.0\.1:\d+)/ });
   return { address: lines.address.text, stop };
 }
@@ -54,6 +66,18 @@ async function measure(consumers, rounds) {
   const times = new Map();
   for (const [label, own] of tests) times.set(label, await Promise.all(own));
   return times;
+}
+
+async function measureOn(bench, kind, options = []) {
+  bench.progress([kind, ...options].join(' '));
+  const broker = await openBroker(bench, kind, options);
+  const consumers = new Consumers(broker.address, LIBRARIES);
+  try {
+    return await measure(consumers, bench.rounds(5));
+  } finally {
+    consumers.stop();
+    await broker.stop();
+  }
 }
 
 function addSum(report, kind, label, times, clients, ratioMax) {
@@ -76,17 +100,16 @@ export async function run(bench) {
   );
   const timesByKind = new Map();
   // Odradek is last, because its times are the most sensitive to what the startup of the benchmark leaves running.
-  for (const kind of kinds.toReversed()) {
-    bench.progress(kind);
-    const broker = await openBroker(bench, kind);
-    const consumers = new Consumers(broker.address, LIBRARIES);
-    try {
-      timesByKind.set(kind, await measure(consumers, bench.rounds(5)));
-    } finally {
-      consumers.stop();
-      await broker.stop();
-    }
-  }
+  for (const kind of kinds.toReversed()) timesByKind.set(kind, await measureOn(bench, kind));
+  // An older commit may lack the options.
+  const strictTimes = new Map(
+    kinds.includes('odradek') && !kinds.includes('other')
+      ? [
+          ['odradek', await measureOn(bench, 'odradek', FOR_CI)],
+          ...[...timesByKind].filter(([kind]) => kind === 'kafka'),
+        ]
+      : [],
+  );
   for (const [kind, times] of timesByKind) {
     for (const client of TESTS.keys()) {
       if (!times.has(client)) report.note(`${client} does not finish on ${kindNames[kind]}.`);
@@ -95,6 +118,12 @@ export async function run(bench) {
     if (kind === 'kfake') continue;
     for (const [label, clients] of Object.entries(SUMS))
       addSum(report, kind, label, times, clients, kinds.includes('other') ? 1 : 0.066);
+  }
+  for (const [kind, times] of strictTimes) {
+    for (const client of [...TESTS.keys()].filter((it) => kind === 'odradek' && !times.has(it)))
+      report.note(`${client} does not finish with ${FOR_CI.join(' ')}.`);
+    for (const [label, clients] of Object.entries(SUMS))
+      addSum(report, kind, `${label}, ${FOR_CI.join(' ')}`, times, clients, 0.066);
   }
   const onKfake = CLIENTS.filter((client) => timesByKind.get('kfake')?.has(client));
   for (const kind of onKfake.length === 0 ? [] : ['odradek', 'kfake'])

@@ -89,6 +89,19 @@ class LifecycleTest {
     }
 
     @Nested
+    @EmbeddedOdradek(strict = true, shortWaits = true)
+    class WithShortWaits {
+        @Test
+        void hasNoRebalanceDelay(TestBroker kafka) throws Exception {
+            try (Admin admin = Admin.create(Map.of("bootstrap.servers", kafka.bootstrapServers()))) {
+                var broker = new ConfigResource(ConfigResource.Type.BROKER, "1");
+                var config = admin.describeConfigs(List.of(broker)).all().get().get(broker);
+                assertThat(config.get("group.initial.rebalance.delay.ms").value()).isEqualTo("0");
+            }
+        }
+    }
+
+    @Nested
     @EmbeddedOdradek(strict = true, kafkaVersion = "3.6")
     class WithAnnotation {
         @Test
