@@ -1,6 +1,7 @@
 /** Lays out the report of a check as text, as test cases and as annotations. */
 import { printableText } from '../../../base/text/printable-text.ts';
 import { formatCount } from '../../../broker/core/why/formatting.ts';
+import type { CheckVerdict } from '../../verdict/judge/table.ts';
 import type { Trial } from '../../verdict/judge/trial.ts';
 import { findingLines } from './audit-text.ts';
 import { type CheckFailure, checkFailureLines, outputLines } from './check-failure.ts';
@@ -10,8 +11,6 @@ import { type NeverTried, neverTriedLines } from './never-tried.ts';
 import type { PointResult } from './point-results.ts';
 import type { Job, Rendering } from './publish.ts';
 import type { Check, RunFinding } from './verdict.ts';
-
-export type CheckVerdict = 'noBugFound' | 'failed' | 'notTested' | 'interrupted';
 
 export type CheckReport = {
   readonly verdict: CheckVerdict;

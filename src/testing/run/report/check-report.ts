@@ -3,6 +3,8 @@ import { groupBy } from '../../../base/collections/maps.ts';
 import { printableText } from '../../../base/text/printable-text.ts';
 import { durationText, formatCount, formatList } from '../../../broker/core/why/formatting.ts';
 import type { ChaosKind } from '../../verdict/faults/chaos-kinds.ts';
+import { yesIf } from '../../verdict/judge/facts.ts';
+import { type CheckVerdict, judge } from '../../verdict/judge/table.ts';
 import type { Trial } from '../../verdict/judge/trial.ts';
 import type { Baseline } from '../../verdict/model/baseline.ts';
 import { isCarelessFeeder, roleOfReader } from '../../verdict/model/roles.ts';
@@ -11,7 +13,7 @@ import type { PointState } from '../../verdict/search/point-queue.ts';
 import type { Point } from '../../verdict/search/points.ts';
 import type { CampaignSettings, CheckSettings } from '../run-settings.ts';
 import { explainRun } from './check-failure.ts';
-import { type CheckReport, type CheckVerdict, renderCheck } from './check-rendering.ts';
+import { type CheckReport, renderCheck } from './check-rendering.ts';
 import { coverageText, missText } from './check-text.ts';
 import type { DistinctFindings } from './distinct-findings.ts';
 import { findNeverTried } from './never-tried.ts';
@@ -67,7 +69,12 @@ export function publishCheck(
     durationMs,
     faults,
   }));
-  const verdict = verdictOf(red, interruption, failure ?? untested);
+  const verdict = judge({
+    subject: 'check',
+    red: yesIf(red !== null),
+    ending: interruption !== null ? 'interrupted' : failure === null ? 'finished' : 'broken',
+    covered: yesIf(untested === null),
+  }).reason as CheckVerdict;
   const stop = red === null ? '' : ', and stopped at the first failure';
   const reason = failure ?? untested;
   const ending = reason === null ? stop : `; ${printableText(reason)}`;
@@ -102,16 +109,6 @@ export function publishCheck(
     settings.audit,
     settings.printer,
   );
-}
-
-function verdictOf(
-  red: Trial | null,
-  interruption: string | null,
-  untested: string | null,
-): CheckVerdict {
-  if (red !== null) return 'failed';
-  if (interruption !== null) return 'interrupted';
-  return untested === null ? 'noBugFound' : 'notTested';
 }
 
 function listed(state: PointState): ListedPoint {

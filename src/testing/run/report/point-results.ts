@@ -1,6 +1,8 @@
-/** What a check may say about each point. A covered point has passed only if nothing went wrong in any run that hit it. */
+/** Collects what all runs of a check have shown about each point, and asks the verdict table for its outcome. */
 import type { Fault } from '../../verdict/faults/fault.ts';
 import type { AuditFinding } from '../../verdict/findings/report-types.ts';
+import { yesIf } from '../../verdict/judge/facts.ts';
+import { judge, type PointOutcome } from '../../verdict/judge/table.ts';
 import { faultAt, hasCommandFailed, type Trial } from '../../verdict/judge/trial.ts';
 import type { Scene } from '../../verdict/model/traffic.ts';
 import { topicOf } from '../../verdict/model/traffic.ts';
@@ -23,8 +25,7 @@ export type Doubt = {
 };
 
 export type PointResult = PointState & {
-  /** `doubtful`: covered and without a finding, but with a doubt. `untried`: the check has ended first. */
-  readonly outcome: 'passed' | 'failed' | 'accepted' | 'doubtful' | 'notCovered' | 'untried';
+  readonly outcome: PointOutcome;
   readonly doubt: Doubt | null;
 };
 
@@ -41,11 +42,15 @@ export function pointResults(
     const { point, isCovered, isSuspect, miss } = state;
     const own = judged.filter((it) => it.points.includes(point));
     const doubt = own.map((it) => doubtAt(point, it, scenes)).findLast(Boolean) ?? null;
-    const result = (outcome: PointResult['outcome']): PointResult => ({ ...state, outcome, doubt });
-    if (blamed.includes(point)) return result('failed');
-    if (!isCovered) return result(miss === null && !isSuspect ? 'untried' : 'notCovered');
-    if (own.some(({ progress }) => isAcceptedAt(point, progress))) return result('accepted');
-    return result(doubt === null ? 'passed' : 'doubtful');
+    const { reason } = judge({
+      subject: 'outcome',
+      red: yesIf(blamed.includes(point)),
+      covered: yesIf(isCovered),
+      tried: yesIf(miss !== null || isSuspect),
+      option: own.some(({ progress }) => isAcceptedAt(point, progress)) ? 'accept' : 'none',
+      doubt: yesIf(doubt !== null),
+    });
+    return { ...state, outcome: reason as PointOutcome, doubt };
   });
 }
 

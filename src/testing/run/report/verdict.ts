@@ -1,7 +1,7 @@
 /** The result of `odradek run --audit` or `--chaos`, and what in it fails the job. */
 
 import type { ChaosKind } from '../../verdict/faults/chaos-kinds.ts';
-import { isQuestion } from '../../verdict/findings/acceptance.ts';
+import { isRequested } from '../../verdict/findings/acceptance.ts';
 import type { AuditFinding, AuditReport } from '../../verdict/findings/report-types.ts';
 
 /** Under chaos, a finding names the first run that had it. Its seed is null for the run without faults. */
@@ -33,8 +33,7 @@ export function isFailing(
   { kind, severity, fails }: RunFinding,
   failOn: readonly string[],
 ): boolean {
-  if (fails === true || severity === 'loss' || failOn.includes(kind)) return true;
-  return failOn.includes('risk') && !isQuestion(kind);
+  return fails ?? (severity === 'loss' || isRequested(kind, failOn));
 }
 
 export function runName({ seed, inject }: Pick<RunFinding, 'seed' | 'inject'>): string {

@@ -6,8 +6,6 @@ import { durationText, formatCount } from '../../../broker/core/why/formatting.t
 import { nowMs } from '../../../platform/real-time.ts';
 import type { ChaosKind } from '../../verdict/faults/chaos-kinds.ts';
 import { type Fault, kindOf } from '../../verdict/faults/fault.ts';
-import type { ChaosFault } from '../../verdict/faults/fault-text.ts';
-import { isAccepted } from '../../verdict/findings/acceptance.ts';
 import {
   findCopiedOutputs,
   findReachedObserver,
@@ -21,7 +19,7 @@ import {
   surveyPointFailure,
   surveyRun,
 } from '../../verdict/judge/survey.ts';
-import { judge, type Row, type Verdict } from '../../verdict/judge/table.ts';
+import { judge, type Row } from '../../verdict/judge/table.ts';
 import { faultAt, hasArrived, hasCommandFailed, type Trial } from '../../verdict/judge/trial.ts';
 import { Baseline } from '../../verdict/model/baseline.ts';
 import { mayMistakeInput, withoutFalseInputs } from '../../verdict/model/roles.ts';
@@ -37,7 +35,6 @@ import { publishCheck } from '../report/check-report.ts';
 import { endingText, failureDetail, missOf, progressLine } from '../report/check-text.ts';
 import { type Progress, pointResults, type SettledAttempt } from '../report/point-results.ts';
 import { beginReport } from '../report/publish.ts';
-import { isFailing } from '../report/verdict.ts';
 import type { CampaignSettings, CheckSettings } from '../run-settings.ts';
 import { CheckFindings } from './check-findings.ts';
 import { dependsOnBatches, explainFailure, runControls, toleratesCopies } from './controls.ts';
@@ -77,7 +74,7 @@ class PointPlan implements Plan<PointStep> {
     this.runs = runs;
     this.settings = settings;
     this.check = check;
-    this.findings = new CheckFindings(runs, settings.audit);
+    this.findings = new CheckFindings(runs);
   }
 
   next(): PointStep | undefined {
@@ -184,20 +181,19 @@ class PointPlan implements Plan<PointStep> {
     const misses: Miss[] = [];
     const accepted: Point[] = [];
     for (const [point, { verdict, reason }] of rows) {
-      const isAnswered = reason === 'question' && this.ask(point, trial, verdict);
-      const isExcused =
-        verdict === 'pass' && hasCommandFailed(trial) && this.findings.hasAcceptedAt(point, trial);
-      if (isAnswered || isExcused) accepted.push(point);
-      if (verdict === 'pass' || isAnswered) this.queue.cover(point);
+      if (reason === 'question' || reason === 'answered') this.ask(point, trial);
+      if (reason === 'accepted' || reason === 'answered') accepted.push(point);
+      if (verdict === 'pass') this.queue.cover(point);
       else {
         misses.push(missOf(reason, trial));
         this.queue.miss(point, misses.at(-1)!);
       }
     }
-    this.continueWith(attempt, trial, (point, { reach }) => {
+    this.continueWith(attempt, trial, (point) => {
       const { verdict } = rows.get(point)!;
       // A test that has stopped its consumer just after a repeat may have made its assertions before it.
-      return verdict === 'pass' ? reach === 'committed' : verdict === 'inconclusive';
+      const isLate = faultAt(point, trial)!.reach === 'committed';
+      return verdict === 'pass' ? isLate : verdict === 'inconclusive';
     });
     if (!hasCommandFailed(trial)) this.queue.acquit(attempt);
     if (misses.length === points.length) return { type: 'missed', miss: misses[0]! };
@@ -205,13 +201,11 @@ class PointPlan implements Plan<PointStep> {
     return { type: 'covered', missedCount: misses.length, accepted };
   }
 
-  /** Asks whether the application has handled a write that it did not repeat. Returns whether an option answers that. */
-  private ask({ broker, index }: Point, trial: Trial, verdict: Verdict): boolean {
+  /** Asks whether the application has handled a write that it did not repeat. */
+  private ask({ broker, index }: Point, trial: Trial): void {
     const scene = this.runs.baseline.scenes[broker]!;
     const question = abandonedWriteFinding(scene, scene.writers[index]!, endingText(trial));
-    this.findings.addFailure(trial, question, verdict);
-    const { accept, failOn } = this.settings.audit;
-    return isAccepted(question, accept) || isFailing(question, failOn);
+    this.findings.add(trial, question, 'note');
   }
 
   /** Narrows a failed run to one point, and then finds out who is to blame. */
@@ -235,21 +229,16 @@ class PointPlan implements Plan<PointStep> {
     const [{ verdict, reason }, observer] = await this.blame(attempt, trial);
     if (verdict === 'fail' || verdict === 'note') {
       const detail = failureDetail(reason, trial, observer);
-      this.findings.addFailure(
+      this.findings.add(
         trial,
         failedCommandFinding(trial, findSuspect(this.runs, trial)!, detail),
         verdict,
       );
     }
-    // An accepted finding explains the records that the tests have missed. Another form of the fault may still find a bug.
-    if (reason === 'uncommitted' && this.findings.hasAcceptedAt(points[0]!, trial)) {
+    if (verdict === 'pass' || verdict === 'fail') {
       queue.cover(points[0]!);
-      this.continueWith(attempt, trial, () => true);
-      return { type: 'accepted' };
-    }
-    if (verdict === 'fail') {
-      queue.cover(points[0]!);
-      queue.finish(points);
+      // After an accepted loss, another form of the fault may still find a bug.
+      this.continueWith(attempt, trial, () => verdict === 'pass');
       return { type: 'accepted' };
     }
     const miss = missOf(reason, trial, observer);
@@ -302,14 +291,14 @@ class PointPlan implements Plan<PointStep> {
   private continueWith(
     { points, form }: Attempt,
     trial: Trial,
-    needsNextForm: (point: Point, fault: ChaosFault) => boolean,
+    needsNextForm: (point: Point) => boolean,
   ): void {
     const { queue } = this;
     const reached = points.filter((it) => faultAt(it, trial) !== undefined);
     const unreached = points.filter((it) => !reached.includes(it));
     if (reached.length === 0) queue.advance(unreached);
     else queue.postpone(unreached, form);
-    const open = reached.filter((it) => needsNextForm(it, faultAt(it, trial)!));
+    const open = reached.filter(needsNextForm);
     queue.advance(open);
     queue.finish(reached.filter((it) => !open.includes(it)));
   }

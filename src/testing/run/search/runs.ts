@@ -2,6 +2,7 @@
 
 import type { Target } from '../../verdict/faults/aim.ts';
 import { type Fault, kindOf } from '../../verdict/faults/fault.ts';
+import type { FindingOptions } from '../../verdict/findings/acceptance.ts';
 import { type Knowledge, type Mode, surveyFinding } from '../../verdict/judge/survey.ts';
 import { judge } from '../../verdict/judge/table.ts';
 import type { Trial } from '../../verdict/judge/trial.ts';
@@ -36,6 +37,7 @@ export type Step = {
 export class Runs implements Knowledge {
   readonly mode: Mode;
   readonly application: Application;
+  readonly options: FindingOptions;
   readonly trials: Trial[] = [];
   baseline: Baseline;
   private readonly settings: CampaignSettings;
@@ -44,6 +46,7 @@ export class Runs implements Knowledge {
     const { worker, relations } = settings.audit;
     this.settings = settings;
     this.mode = mode;
+    this.options = settings.audit;
     this.application = {
       hasWorker: worker !== null,
       isExactlyOnce: mode === 'exactlyOnce',

@@ -41,7 +41,21 @@ export function findAcceptanceError(text: unknown): string | null {
   return `expected KIND, KIND:TOPIC or KIND:PREFIX*, where KIND is one of ${AUDIT_KINDS.join(', ')}`;
 }
 
-export function isAccepted({ kind, topic }: AuditFinding, accept: readonly string[]): boolean {
+/** The entries of `--accept` and `--fail-on`. */
+export type FindingOptions = {
+  readonly accept: readonly string[];
+  readonly failOn: readonly string[];
+};
+
+/** Returns whether `--fail-on` names a risk of this kind. */
+export function isRequested(kind: AuditKind, failOn: readonly string[]): boolean {
+  return failOn.includes(kind) || (failOn.includes('risk') && !isQuestion(kind));
+}
+
+export function isAccepted(
+  { kind, topic }: Pick<AuditFinding, 'kind' | 'topic'>,
+  accept: readonly string[],
+): boolean {
   return accept.some((text) => {
     const [, wanted, name, star] = PATTERN.exec(text)!;
     if (wanted !== kind) return false;

@@ -9,9 +9,10 @@ type YesOrNo = 'yes' | 'no';
 type AllFacts = {
   /**
    * What is judged: a finding, a `run` (does its end need an explanation?), the `failure` of a run that needs one (is the
-   * application to blame?), or a `point` of a run that needs none (is it covered?).
+   * application to blame?), or a `point` of a run that needs none (is it covered?). The report then asks what the
+   * `options` make of a finding, for the `outcome` of a point over all runs, and for the verdict of the `check`.
    */
-  readonly subject: AuditKind | 'run' | 'failure' | 'point';
+  readonly subject: AuditKind | 'run' | 'failure' | 'point' | 'options' | 'outcome' | 'check';
   /** `seeds` is `--chaos`. The others are the promises that `--check` tests. */
   readonly mode: 'seeds' | 'atLeastOnce' | 'exactlyOnce';
   readonly fault: 'none' | ChaosKind;
@@ -72,6 +73,20 @@ type AllFacts = {
   readonly retried: YesOrNo;
   /** Whether the audit can tell what has become of a refused write. `reported`: the test that sent it has failed at once. */
   readonly fate: 'known' | 'unknown' | 'reported';
+  /** The option that names a finding. For a point, that is its question, or the finding that explains its failed tests. */
+  readonly option: 'none' | 'accept' | 'failOn';
+  /** Whether a finding fails the job without any option. */
+  readonly breaksPromise: YesOrNo;
+  /** Whether the check, or the point, has a finding that fails the job. */
+  readonly red: YesOrNo;
+  /** Whether the point is covered. For the check: whether any point is, and one of each kind that `--inject` names. */
+  readonly covered: YesOrNo;
+  /** Whether a run has tried the point. */
+  readonly tried: YesOrNo;
+  /** Whether the tests have failed at the point, or the consumer has stopped. */
+  readonly doubt: YesOrNo;
+  /** How the check has ended. `broken`: the run without faults has failed, or has tested nothing. */
+  readonly ending: 'finished' | 'broken' | 'interrupted';
 };
 
 export type FactName = keyof AllFacts;
@@ -84,7 +99,7 @@ const YES_NO = ['yes', 'no'] as const;
 
 /** The values of each fact. */
 export const FACTS: { readonly [Name in FactName]: readonly FactValue<Name>[] } = {
-  subject: [...AUDIT_KINDS, 'run', 'failure', 'point'],
+  subject: [...AUDIT_KINDS, 'run', 'failure', 'point', 'options', 'outcome', 'check'],
   mode: ['seeds', 'atLeastOnce', 'exactlyOnce'],
   fault: ['none', ...FAULT_KINDS],
   reach: ['none', 'begun', 'fetched', 'partial', 'arrived'],
@@ -109,4 +124,15 @@ export const FACTS: { readonly [Name in FactName]: readonly FactValue<Name>[] } 
   role: ['handler', 'observer', 'feeder', 'source', 'unknown'],
   retried: YES_NO,
   fate: ['known', 'unknown', 'reported'],
+  option: ['none', 'accept', 'failOn'],
+  breaksPromise: YES_NO,
+  red: YES_NO,
+  covered: YES_NO,
+  tried: YES_NO,
+  doubt: YES_NO,
+  ending: ['finished', 'broken', 'interrupted'],
 };
+
+export function yesIf(condition: boolean): YesOrNo {
+  return condition ? 'yes' : 'no';
+}

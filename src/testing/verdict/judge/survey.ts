@@ -3,13 +3,15 @@
 import { hasTrait } from '../../../protocol/libraries/known-clients.ts';
 import { type Fault, timingOf } from '../faults/fault.ts';
 import type { ChaosFault } from '../faults/fault-text.ts';
+import { type FindingOptions, isAccepted, isRequested } from '../findings/acceptance.ts';
 import type { AuditFinding } from '../findings/report-types.ts';
 import type { Baseline } from '../model/baseline.ts';
 import { isObserver, roleOfReader } from '../model/roles.ts';
 import { type Application, type Reader, topicOf, type Writer } from '../model/traffic.ts';
 import { hasSeveralRecords, type Point } from '../search/points.ts';
-import type { Facts, FactValue } from './facts.ts';
+import { type Facts, type FactValue, yesIf } from './facts.ts';
 import { mayHaveRetriedTest } from './retried-test.ts';
+import { judge } from './table.ts';
 import { faultAt, hasArrived, hasCommandFailed, readersOf, type Trial } from './trial.ts';
 
 export type Mode = FactValue<'mode'>;
@@ -29,6 +31,7 @@ export type Knowledge = {
   readonly mode: Mode;
   readonly application: Application;
   readonly baseline: Baseline;
+  readonly options: FindingOptions;
   /** Every run so far. In a check, the first has no faults. */
   readonly trials: readonly Trial[];
 };
@@ -54,6 +57,38 @@ export function surveyFinding(
     ),
     role: roleOfRefused(baseline, findRefusedWriter(baseline, trial, finding)),
   };
+}
+
+/** Returns the option that names a finding. */
+export function optionFor(
+  { options }: Knowledge,
+  finding: Pick<AuditFinding, 'kind' | 'topic'>,
+): FactValue<'option'> {
+  if (isAccepted(finding, options.accept)) return 'accept';
+  return isRequested(finding.kind, options.failOn) ? 'failOn' : 'none';
+}
+
+/**
+ * Returns `accept` if a run has failed, and has a finding that only `--accept` keeps from failing the job, and that the fault
+ * at `point` explains: the finding concerns the client that the fault has hit, and the run without faults does not have it.
+ */
+function optionAt(known: Knowledge, point: Point, trial: Trial): FactValue<'option'> {
+  const fault = faultAt(point, trial);
+  if (fault === undefined || fault.isIncomplete || !hasCommandFailed(trial)) return 'none';
+  const isHit = ({ topic, group, clientId }: AuditFinding): boolean =>
+    topic === topicOf(point.streams[point.index]!) &&
+    (fault.reader === undefined
+      ? fault.clientId === clientId
+      : fault.reader === `${topic} ${group}`);
+  const needsNoFault = ({ kind, topic, clientId }: AuditFinding): boolean =>
+    known.trials[0]!.audit.accepted.some(
+      (it) => it.kind === kind && it.topic === topic && it.clientId === clientId,
+    );
+  const isExplained = trial.audit.accepted.some(
+    (it) =>
+      isHit(it) && !needsNoFault(it) && judge(surveyFinding(known, trial, it)).verdict === 'fail',
+  );
+  return isExplained ? 'accept' : 'none';
 }
 
 /** Returns the writer of a finding, if a point has refused its write. */
@@ -105,6 +140,7 @@ export function surveyPointFailure(
     reach: reachOfRun(trial),
     sign,
     control: 'untried',
+    option: optionAt(known, point, trial),
   };
 }
 
@@ -125,12 +161,16 @@ export function surveyPoint(
     reach: hit.reach === 'fetched' ? 'fetched' : hit.isPartial ? 'partial' : 'arrived',
     retried: yesIf(!isRed && mayHaveRetriedTest(baseline, point, fault, hit, trial)),
     fault: point.kind,
+    option: optionAt(known, point, trial),
   };
   if (point.kind !== 'failWrite') return facts;
   const { broker, index } = point;
   const writer = baseline.scenes[broker]!.writers[index]!;
-  if (hit.isSource)
-    return { role: 'source', fate: fateOfSource(known, { broker, writer, hit }, trial), ...facts };
+  if (hit.isSource) {
+    const fate = fateOfSource(known, { broker, writer, hit }, trial);
+    const answer = optionFor(known, { kind: 'writeNotRetried', topic: topicOf(writer.name) });
+    return { role: 'source', fate, ...facts, ...(fate === 'unknown' && { option: answer }) };
+  }
   const { name, certainty } = baseline.roleOf(broker, writer);
   return {
     role: certainty === 'possible' ? 'unknown' : name,
@@ -272,8 +312,4 @@ function hasStoppedEarly(
 function reachOfRun(trial: Trial): FactValue<'reach'> {
   if (hasArrived(trial)) return 'arrived';
   return trial.faults.length > 0 ? 'begun' : 'none';
-}
-
-function yesIf(condition: boolean): 'yes' | 'no' {
-  return condition ? 'yes' : 'no';
 }

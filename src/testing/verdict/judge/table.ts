@@ -1,6 +1,6 @@
 /**
  * Decides every verdict of `odradek run --chaos` and `--check`. `survey.ts` collects the facts, and the search applies the
- * verdict. `--accept` removes a finding before it gets here, and `--fail-on` can turn a note into a failure afterwards.
+ * verdict. The outcome of a point and the verdict of a check, as the report names them, are the reasons of their rows.
  *
  * Exactly one row matches each combination of facts, so their order does not matter. To add a rule, narrow the row that
  * covers the case today, and add a row. `table.test.ts` names any two rows that overlap, and a combination with no row.
@@ -28,7 +28,12 @@ export type Reason =
   | 'stuck' | 'movedOn' | 'failedAtOnce' | 'noCommits'
   | 'runControls' | 'runAgain' | 'splitBatch' | 'copyOutput' | 'starveInput'
   | 'notReached' | 'retried' | 'unhandled' | 'partial' | 'inputCommitted' | 'unknownFate'
-  | 'outlasted' | 'notPassed' | 'ownInput' | 'question' | 'reported';
+  | 'outlasted' | 'notPassed' | 'ownInput' | 'question' | 'reported'
+  | 'requested' | 'answered' | PointOutcome | CheckVerdict;
+
+/** `doubtful`: covered and without a finding, but with a doubt. `untried`: the check has ended first. */
+export type PointOutcome = 'passed' | 'failed' | 'accepted' | 'doubtful' | 'notCovered' | 'untried';
+export type CheckVerdict = 'noBugFound' | 'failed' | 'notTested' | 'interrupted';
 
 export type Row = {
   /** The values that match, for each fact that matters. */
@@ -70,8 +75,11 @@ const NO_OBSERVER = except('role', 'observer');
 const EXPLAINED = [...REJOINS, 'badRecord'] as const;
 const NO_INSERT = except('fault', 'badRecord');
 const NOT_JUDGED = ['observer', 'unknown'] as const;
+const WRITERS = ['handler', 'source'] as const;
 const NOT_KNOWN = except('fate', 'known');
 const NO_REFUSAL = except('fault', 'failWrite');
+const NO_ACCEPT = except('option', 'accept');
+const ANY_OPTION = except('option', 'none');
 
 // biome-ignore format: the columns are aligned.
 export const VERDICT_TABLE: readonly Row[] = [
@@ -153,7 +161,6 @@ export const VERDICT_TABLE: readonly Row[] = [
     ['*',     MISSED,  NO_FINDING,    '*',          '*',         'inconclusive', 'incomplete'],
     ['*',     REACHED, 'copies',      '*',          '*',         'unprovable',   'copies'],
     ['*',     REACHED, 'outputCopies', '*',         '*',         'open',         'copyOutput'],
-    ['*',     REACHED, 'uncommitted', '*',          '*',         'inconclusive', 'uncommitted'],
     ['*',     REACHED, 'fixedCount',  '*',          '*',         'inconclusive', 'fixedCount'],
     ['*',     REACHED, 'none',        'untried',    '*',         'open',         'runControls'],
     ['*',     REACHED, 'none',        'failed',     '*',         'inconclusive', 'impatient'],
@@ -177,25 +184,61 @@ export const VERDICT_TABLE: readonly Row[] = [
     ['*',     REACHED, 'stuck',       AGAIN,        NO_OBSERVER, 'fail',         'stuck'],
   ]),
 
+  // An accepted finding explains the records that the tests have missed.
+  ...rows({ subject: 'failure', sign: 'uncommitted' },
+    ['reach', 'option'], [
+    [REACHED, NO_ACCEPT, 'inconclusive', 'uncommitted'],
+    [REACHED, 'accept',  'pass',         'accepted'],
+  ]),
+
   ...rows({ subject: 'point' },
-    ['reach',   'retried', 'fault',     'role',     'fate'], [
-    ['none',    '*',       '*',         '*',        '*',       'inconclusive', 'notReached'],
-    ['begun',   '*',       NO_REFUSAL,  '*',        '*',       'inconclusive', 'notReached'],
-    ['begun',   '*',       'failWrite', '*',        '*',       'unprovable',   'outlasted'],
-    [REACHED,   'yes',     '*',         '*',        '*',       'unprovable',   'retried'],
-    ['fetched', 'no',      NO_INSERT,   '*',        '*',       'inconclusive', 'unhandled'],
-    ['fetched', 'no',      'badRecord', '*',        '*',       'unprovable',   'notPassed'],
-    ['partial', 'no',      '*',         '*',        '*',       'unprovable',   'partial'],
-    ['arrived', 'no',      NO_REFUSAL,  '*',        '*',       'pass',         'harmless'],
+    ['reach',   'retried', 'fault',     'role',     'fate',     'option'], [
+    ['none',    '*',       '*',         '*',        '*',        '*',        'inconclusive', 'notReached'],
+    ['begun',   '*',       NO_REFUSAL,  '*',        '*',        '*',        'inconclusive', 'notReached'],
+    ['begun',   '*',       'failWrite', '*',        '*',        '*',        'unprovable',   'outlasted'],
+    [REACHED,   'yes',     '*',         '*',        '*',        '*',        'unprovable',   'retried'],
+    ['fetched', 'no',      NO_INSERT,   '*',        '*',        '*',        'inconclusive', 'unhandled'],
+    ['fetched', 'no',      'badRecord', '*',        '*',        '*',        'unprovable',   'notPassed'],
+    ['partial', 'no',      '*',         '*',        '*',        '*',        'unprovable',   'partial'],
+    ['arrived', 'no',      NO_REFUSAL,  '*',        '*',        NO_ACCEPT,  'pass',         'harmless'],
+    ['arrived', 'no',      NO_REFUSAL,  '*',        '*',        'accept',   'pass',         'accepted'],
     // The audit does not judge a failed write that may be a test's own.
-    ['arrived', 'no',      'failWrite', NOT_JUDGED, '*',       'inconclusive', 'inputCommitted'],
-    ['arrived', 'no',      'failWrite', 'feeder',   '*',       'unprovable',   'ownInput'],
-    ['arrived', 'no',      'failWrite', 'handler',  NOT_KNOWN, 'inconclusive', 'unknownFate'],
-    ['arrived', 'no',      'failWrite', 'handler',  'known',   'pass',         'harmless'],
+    ['arrived', 'no',      'failWrite', NOT_JUDGED, '*',        '*',        'inconclusive', 'inputCommitted'],
+    ['arrived', 'no',      'failWrite', 'feeder',   '*',        '*',        'unprovable',   'ownInput'],
+    ['arrived', 'no',      'failWrite', 'handler',  NOT_KNOWN,  '*',        'inconclusive', 'unknownFate'],
+    ['arrived', 'no',      'failWrite', WRITERS,    'known',    NO_ACCEPT,  'pass',         'harmless'],
+    ['arrived', 'no',      'failWrite', WRITERS,    'known',    'accept',   'pass',         'accepted'],
     // Without an input, the broker cannot tell an ignored error from one that the caller has been told about.
-    ['arrived', 'no',      'failWrite', 'source',   'known',   'pass',         'harmless'],
-    ['arrived', 'no',      'failWrite', 'source',   'unknown', 'note',         'question'],
-    ['arrived', 'no',      'failWrite', 'source',   'reported', 'unprovable',  'reported'],
+    ['arrived', 'no',      'failWrite', 'source',   'unknown',  'none',     'note',         'question'],
+    ['arrived', 'no',      'failWrite', 'source',   'unknown',  ANY_OPTION, 'pass',         'answered'],
+    ['arrived', 'no',      'failWrite', 'source',   'reported', '*',        'unprovable',   'reported'],
+  ]),
+
+  ...rows({ subject: 'options' },
+    ['option', 'breaksPromise'], [
+    ['accept', '*',   'pass', 'accepted'],
+    ['failOn', '*',   'fail', 'requested'],
+    ['none',   'yes', 'fail', 'proved'],
+    ['none',   'no',  'note', 'notPromised'],
+  ]),
+
+  ...rows({ subject: 'outcome' },
+    ['red', 'covered', 'tried', 'option',  'doubt'], [
+    ['yes', '*',       '*',     '*',       '*',   'fail',         'failed'],
+    ['no',  'no',      'no',    '*',       '*',   'inconclusive', 'untried'],
+    ['no',  'no',      'yes',   '*',       '*',   'inconclusive', 'notCovered'],
+    ['no',  'yes',     '*',     'accept',  '*',   'pass',         'accepted'],
+    ['no',  'yes',     '*',     NO_ACCEPT, 'yes', 'note',         'doubtful'],
+    ['no',  'yes',     '*',     NO_ACCEPT, 'no',  'pass',         'passed'],
+  ]),
+
+  ...rows({ subject: 'check' },
+    ['red', 'ending',      'covered'], [
+    ['yes', '*',           '*',   'fail',         'failed'],
+    ['no',  'interrupted', '*',   'fail',         'interrupted'],
+    ['no',  'broken',      '*',   'fail',         'notTested'],
+    ['no',  'finished',    'no',  'inconclusive', 'notTested'],
+    ['no',  'finished',    'yes', 'pass',         'noBugFound'],
   ]),
 ];
 

@@ -16,11 +16,11 @@ const RUN: Facts = {
 };
 const FAILURE: Facts = {
   ...{ subject: 'failure', mode: 'atLeastOnce', reach: 'arrived' },
-  ...{ sign: 'none', control: 'confirmed', role: 'handler' },
+  ...{ sign: 'none', control: 'confirmed', role: 'handler', option: 'none' },
 };
 const POINT: Facts = {
   ...{ subject: 'point', reach: 'arrived', retried: 'no' },
-  ...{ fault: 'failWrite', role: 'handler', fate: 'known' },
+  ...{ fault: 'failWrite', role: 'handler', fate: 'known', option: 'none' },
 };
 const ONCE = { mode: 'exactlyOnce' } as const;
 const SEEDS = { mode: 'seeds' } as const;
@@ -83,6 +83,7 @@ it.each<Row>([
   [{}, 'sign', 'unprovable', 'finding:fail none:fail stuck:fail outputCopies:open uncommitted:inconclusive fixedCount:inconclusive'],
   [{ sign: 'finding', control: 'failed', role: 'observer' }, 'reach', 'fail', ''],
   [STUCK, 'control', 'fail', 'untried:open passed:open failed:unprovable unrepeated:inconclusive'],
+  [{ sign: 'uncommitted' }, 'option', 'inconclusive', 'accept:pass'],
   [STUCK, 'role', 'fail', 'observer:note'],
   [{ ...SEEDS, role: 'observer' }, 'control', 'fail', 'untried:open failed:inconclusive'],
 ])('for a failure with %j, every %s gives "%s", except "%s"', (...row) => check(...row, FAILURE));
@@ -94,6 +95,7 @@ it.each<Row>([
   [{}, 'fate', 'pass', 'unknown:inconclusive reported:inconclusive'],
   [{ role: 'source' }, 'fate', 'pass', 'unknown:note reported:unprovable'],
   [{ role: 'unknown', fate: 'unknown' }, 'fault', 'pass', 'failWrite:inconclusive'],
+  [{ role: 'source', fate: 'unknown' }, 'option', 'pass', 'none:note'],
   [{ reach: 'none' }, 'fault', 'inconclusive', ''],
   [{ reach: 'begun' }, 'fault', 'inconclusive', 'failWrite:unprovable'],
   [{ reach: 'fetched' }, 'fault', 'inconclusive', 'badRecord:unprovable'],

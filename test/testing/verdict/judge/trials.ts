@@ -81,6 +81,7 @@ export function knowledgeOf(usual: Partial<Scene> = {}, earlier: readonly Run[] 
   return {
     mode: 'atLeastOnce',
     application,
+    options: { accept: [], failOn: [] },
     baseline: new Baseline([scene], application),
     trials: [trialOf(usual), ...earlier.map((it) => trialOf(it))],
   };
