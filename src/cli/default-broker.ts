@@ -5,7 +5,7 @@
 import { UserError } from '../base/user-error.ts';
 import { acceptsConnections } from '../platform/net/listen.ts';
 import { type BrokerEntry, readBrokerEntries } from '../start/project/broker-entries.ts';
-import { findProjectDirectory } from '../start/project/project-directories.ts';
+import { ofNearestDirectory } from '../start/project/project-directories.ts';
 import { printNote } from './output.ts';
 
 const HOST = '127.0.0.1';
@@ -25,9 +25,7 @@ let hasNoted = false;
  */
 export async function surveyProject(isQuiet: boolean = false): Promise<void> {
   hasNoted = isQuiet;
-  const entries = readBrokerEntries();
-  const directory = findProjectDirectory(entries);
-  ofProject = entries.filter((it) => it.directory === directory).map(withBoundAddress);
+  ofProject = ofNearestDirectory(readBrokerEntries()).map(withBoundAddress);
   isDefaultPortTaken = ofProject.length > 0 && (await acceptsConnections(HOST, PORT));
 }
 

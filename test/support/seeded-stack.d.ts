@@ -3,3 +3,4 @@ export function checkSeededStack(
   odradek: (args: string[]) => Promise<string>,
   client: string[],
 ): Promise<void>;
+export function writeStack(directory: string, commands: string[]): Promise<void>;

@@ -3,6 +3,7 @@
  * one gets a private copy of the container's file, under a name that is chosen here. Other settings that would reach
  * outside are refused.
  */
+
 import { createHash } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,6 +11,10 @@ import { join, posix, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { findJavaProperty, JAAS_FILE_PROPERTY } from '../../platform/config/java-options.ts';
 import { replaceFile } from '../../platform/files/replace-file.ts';
+import {
+  keepTemporaryFile,
+  restorePrivateDirectory,
+} from '../../platform/files/temporary-files.ts';
 import {
   jaasConfigText,
   type LoginModule,
@@ -29,6 +34,8 @@ const JAAS_SETTING = 'sasl.jaas.config';
 export class Confinement {
   private readonly files: MemoryFiles;
   private path: string | null = null;
+  /** The functions that stop keeping each file, by its path. */
+  private readonly releases: Map<string, () => void> = new Map();
 
   constructor(files: MemoryFiles) {
     this.files = files;
@@ -36,14 +43,18 @@ export class Confinement {
 
   /** A directory that only the user can enter. It exists from its first use until `close`. */
   get directory(): string {
-    this.path ??= mkdtempSync(resolve(tmpdir(), 'odradek-container-'));
+    if (this.path === null || !restorePrivateDirectory(this.path))
+      this.path = mkdtempSync(resolve(tmpdir(), 'odradek-container-'));
     return this.path;
   }
 
   /** Replaces a file in the directory in one step, and returns its path. */
   write(name: string, content: Buffer | string): string {
     const path = join(this.directory, name);
-    replaceFile(path, content);
+    const write = (): void => replaceFile(path, content);
+    write();
+    this.releases.get(path)?.();
+    this.releases.set(path, keepTemporaryFile(path, write));
     return path;
   }
 
@@ -89,6 +100,8 @@ export class Confinement {
   }
 
   close(): void {
+    for (const release of this.releases.values()) release();
+    this.releases.clear();
     if (this.path !== null) rmSync(this.path, { recursive: true, force: true });
     this.path = null;
   }

@@ -2,6 +2,7 @@
 
 import { renameSync, rmSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
+import { keepTemporaryFile } from '../../platform/files/temporary-files.ts';
 import type { Announcement } from '../addresses.ts';
 import { announceToParent } from '../children/spawn-start.ts';
 import { addBrokerEntry } from '../project/broker-entries.ts';
@@ -13,7 +14,7 @@ import {
   STOP_REQUEST,
   socketPath,
 } from './control-files.ts';
-import { keepLog } from './log-files.ts';
+import { keepLog, keepOpenLog } from './log-files.ts';
 
 /**
  * Prepares the detached broker's process, and returns the function to call when the broker is ready. If the waiting
@@ -42,6 +43,7 @@ export function detachedAnnouncer(
       const log = logPath(process.pid);
       renameSync(startupLog, log);
       keepLog(log, directory);
+      keepOpenLog(log, directory);
       addBrokerEntry(announcement);
       // The log of a failed broker stays, and `odradek status` points to it.
       process.once('exit', (code) => code === 0 && removeOpenFile(log));
@@ -64,12 +66,20 @@ function serveControl(
       if (String(request) === INVOCATION_REQUEST) socket.write(`${JSON.stringify(invocation)}\n`);
     });
   };
-  if (process.platform !== 'win32') {
-    // A killed broker with the same process id may have left its socket behind.
-    rmSync(path, { force: true });
-    process.once('exit', () => rmSync(path, { force: true }));
-  }
-  createServer(serve).listen(path, onListening).unref();
+  const hasFile = process.platform !== 'win32';
+  // A killed broker with the same process id may have left its socket behind.
+  if (hasFile) rmSync(path, { force: true });
+  let server = createServer(serve).listen(path, onListening).unref();
+  if (!hasFile) return;
+  process.once('exit', () => rmSync(path, { force: true }));
+  keepTemporaryFile(path, () => {
+    server.close();
+    // After an error, the file is still missing, so the next check tries again.
+    server = createServer(serve)
+      .on('error', () => {})
+      .listen(path)
+      .unref();
+  });
 }
 
 /** Renames the file first, because some Windows file systems keep the name of a removed file while it is open. */

@@ -10,17 +10,21 @@ import {
   readSync,
   rmSync,
   statSync,
+  writeSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { wallMs } from '../../platform/real-time.ts';
+import { keepTemporaryFile } from '../../platform/files/temporary-files.ts';
+import { setInterval, wallMs } from '../../platform/real-time.ts';
 import { privateDirectory } from '../project/private-directory.ts';
+import { directoryKey } from '../project/project-directories.ts';
 
 const KEPT_MS = 7 * 24 * 60 * 60 * 1000;
+const FOLLOW_INTERVAL_MS = 200;
 const CHUNK_BYTES = 64 * 1024;
 const LINE_FEED = 0x0a;
 
 export function keptLogPath(directory: string): string {
-  const name = createHash('sha256').update(directory).digest('hex').slice(0, 16);
+  const name = createHash('sha256').update(directoryKey(directory)).digest('hex').slice(0, 16);
   return join(privateDirectory('logs'), `${name}.log`);
 }
 
@@ -37,6 +41,35 @@ export function keepLog(path: string, directory: string): void {
   } catch {
     // The file system has no hard links, or another broker is doing the same. Neither should fail the startup.
   }
+}
+
+/**
+ * Restores this process's log after its deletion. The broker and its children still write to the deleted file, which
+ * cannot get a name again, so a new file follows it from then on.
+ */
+export function keepOpenLog(path: string, directory: string): void {
+  const original = openSync(path, 'r');
+  let copy: { readonly file: number; position: number } | null = null;
+  const follow = (): void => {
+    if (copy === null) return;
+    try {
+      for (let chunk = readChunk(original, copy.position); chunk.length > 0; ) {
+        copy.position += writeSync(copy.file, chunk);
+        chunk = readChunk(original, copy.position);
+      }
+    } catch {
+      // The disk is full. The next call continues.
+    }
+  };
+  keepTemporaryFile(path, () => {
+    const file = openSync(path, 'wx');
+    if (copy === null) setInterval(follow, FOLLOW_INTERVAL_MS).unref();
+    else closeSync(copy.file);
+    copy = { file, position: 0 };
+    follow();
+    keepLog(path, directory);
+  });
+  process.once('exit', follow);
 }
 
 /** Returns up to `sizeBytes` from `position` on. */

@@ -6,7 +6,7 @@ import { UserError } from '../../base/user-error.ts';
 import { waitAtMost } from '../../platform/timers.ts';
 import { bootstrapServersOf } from '../addresses.ts';
 import { readBrokerEntries } from '../project/broker-entries.ts';
-import { findProjectDirectory } from '../project/project-directories.ts';
+import { ofNearestDirectory } from '../project/project-directories.ts';
 import {
   type DetachedStatus,
   detachedPids,
@@ -59,11 +59,9 @@ export async function withSurvey(
 export function select(running: readonly Running[], port: number | undefined): Running[] {
   if (port !== undefined) return running.filter(({ status }) => portsOf(status).includes(port));
   // A suspended or foreground broker also hides the brokers of the directories above its own.
-  const directory = findProjectDirectory([
-    ...running.map((it) => it.status),
-    ...readBrokerEntries(),
-  ]);
-  return running.filter(({ status }) => status.directory === directory);
+  const statuses = running.map((it) => it.status);
+  const chosen = ofNearestDirectory(statuses, [...statuses, ...readBrokerEntries()]);
+  return running.filter(({ status }) => chosen.includes(status));
 }
 
 /** Returns the error for a command that has selected no broker. */

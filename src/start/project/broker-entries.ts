@@ -2,10 +2,12 @@
  * One file for each running `odradek start`, with its directory and addresses. Client commands read these files instead of
  * asking the brokers, so that a suspended broker of another project cannot delay them.
  */
+
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { isPrivate, keepTemporaryFile } from '../../platform/files/temporary-files.ts';
 import { type Announcement, bootstrapServersOf } from '../addresses.ts';
-import { isPrivate, privateDirectory, privatePath } from './private-directory.ts';
+import { privateDirectory, privatePath } from './private-directory.ts';
 
 export type BrokerEntry = {
   readonly pid: number;
@@ -34,7 +36,9 @@ export function addBrokerEntry({
       loopbackPorts,
     };
     const path = join(privateDirectory('brokers'), `${pid}.json`);
-    writeFileSync(path, JSON.stringify(entry));
+    const write = (): void => writeFileSync(path, JSON.stringify(entry));
+    write();
+    keepTemporaryFile(path, write);
     process.once('exit', () => rmSync(path, { force: true }));
   } catch {
     // A broker also runs without a usable temporary directory. Client commands then need its address.

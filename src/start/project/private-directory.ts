@@ -1,9 +1,11 @@
 /** The temporary directories through which the commands of one user find each other. Only that user can access them. */
-import { lstatSync, mkdirSync } from 'node:fs';
+
+import { mkdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { messageOf } from '../../base/error-message.ts';
 import { UserError } from '../../base/user-error.ts';
+import { isPrivate } from '../../platform/files/temporary-files.ts';
 
 type Purpose = 'detached' | 'brokers' | 'logs';
 
@@ -23,20 +25,6 @@ export function privateDirectory(purpose: Purpose): string {
   }
   if (isPrivate(directory)) return directory;
   throw unusableError(directory, 'other users have access to it');
-}
-
-/** Returns false also if the directory does not exist or cannot be reached. */
-export function isPrivate(directory: string): boolean {
-  const uid = process.getuid?.();
-  try {
-    const stats = lstatSync(directory);
-    return (
-      stats.isDirectory() &&
-      (uid === undefined || (stats.uid === uid && (stats.mode & 0o077) === 0))
-    );
-  } catch {
-    return false;
-  }
 }
 
 export function unusableError(directory: string, reason: string): UserError {

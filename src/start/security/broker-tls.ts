@@ -1,7 +1,9 @@
 /** Exposes the CA of a broker that has generated its own certificate. */
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { keepTemporaryFile } from '../../platform/files/temporary-files.ts';
 
 /** The CA that clients must trust to connect to a broker started with `tls: true`. */
 export type BrokerTls = {
@@ -24,6 +26,7 @@ function removeAll(): void {
 export class TemporaryCa implements BrokerTls {
   readonly ca: string;
   private directory: string | null;
+  private release: (() => void) | undefined;
 
   constructor(ca: string) {
     this.ca = ca;
@@ -33,7 +36,10 @@ export class TemporaryCa implements BrokerTls {
   get caFile(): string {
     if (this.directory === null) {
       this.directory = mkdtempSync(join(tmpdir(), 'odradek-'));
-      writeFileSync(join(this.directory, 'ca.pem'), this.ca);
+      const path = join(this.directory, 'ca.pem');
+      const write = (): void => writeFileSync(path, this.ca);
+      write();
+      this.release = keepTemporaryFile(path, write);
       if (written.size === 0) process.on('exit', removeAll);
       written.add(this);
     }
@@ -41,6 +47,7 @@ export class TemporaryCa implements BrokerTls {
   }
 
   remove(): void {
+    this.release?.();
     if (this.directory !== null) rmSync(this.directory, { recursive: true, force: true });
     if (written.delete(this) && written.size === 0) process.off('exit', removeAll);
     this.directory = null;

@@ -417,7 +417,7 @@ describe('as the image', () => {
     expect(await subscribe(own)).toBe('UNKNOWN_TOPIC_OR_PARTITION');
     const admin = (await own.kafka()).client.admin();
     onTestFinished(() => admin.disconnect());
-    const [{ nodeId }] = (await admin.describeCluster()).brokers;
+    const { nodeId } = (await admin.describeCluster()).brokers[0]!;
     const configNames = ['group.initial.rebalance.delay.ms'];
     const { resources } = await admin.describeConfigs({
       resources: [{ type: BROKER_RESOURCE, name: String(nodeId), configNames }],
