@@ -2,7 +2,7 @@
 //
 // Builds the container image. All network access happens here, before `docker build`: this script packs the package,
 // unless `--package` names a packed one, and installs it with its dependencies for each architecture.
-import { spawnSync } from 'node:child_process';
+
 import {
   cpSync,
   mkdirSync,
@@ -15,6 +15,7 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import crossSpawn from 'cross-spawn';
 import {
   BILL_FILE,
   billOfMaterials,
@@ -176,12 +177,11 @@ function connectorLibraries() {
 }
 
 function run(command, commandArgs, options = {}) {
-  const { error, status } = spawnSync(command, commandArgs, {
+  const { error, status } = crossSpawn.sync(command, commandArgs, {
     ...options,
     stdio: ['ignore', 'inherit', 'inherit'],
-    shell: process.platform === 'win32',
   });
-  if (error !== undefined) throw error;
+  if (error) throw error;
   if (status === 0) return;
   rmSync(context, { recursive: true, force: true });
   process.exit(status ?? 1);

@@ -123,6 +123,11 @@ describe('tidy', () => {
     expect(wrong).toEqual([]);
   });
 
+  it('one module starts child processes', () => {
+    const users = sources.filter(({ text }) => /'(?:node:child_process|cross-spawn)'/.test(text));
+    expect(users.map(({ path }) => path)).toEqual(['platform/process/child-process.ts']);
+  });
+
   it('each layer may import only layers that are listed before it', () => {
     const names = Object.keys(LAYERS);
     const upward = names.flatMap((name, at) =>

@@ -23,10 +23,11 @@ function install() {
     'odradek: installing dependencies from package-lock.json, and then building; later runs skip both',
   );
   // Under NODE_ENV=production, npm would leave out the build tools.
-  const { error, status } = spawnSync('npm', ['ci', '--include=dev', '--no-audit', '--no-fund'], {
+  // On Windows, npm is a script that needs a shell. Node deprecates a list of arguments with one.
+  const { error, status } = spawnSync('npm ci --include=dev --no-audit --no-fund', {
     cwd: root,
     stdio: ['ignore', 2, 2],
-    shell: process.platform === 'win32',
+    shell: true,
   });
   if (error !== undefined) console.error(`odradek: npm: ${error.message}`);
   if (status !== 0) process.exit(status ?? 1);

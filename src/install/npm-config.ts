@@ -1,11 +1,12 @@
 /** Loads npm's configuration with npm's own library, so that every `npmrc` file and variable means what it does to npm. */
-import type { spawnSync } from 'node:child_process';
+
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { messageOf } from '../base/error-message.ts';
 import { loadPackage } from '../base/load-package.ts';
 import { UserError } from '../base/user-error.ts';
 import { readUserText } from '../platform/files/user-file.ts';
+import { runProcessSync } from '../platform/process/child-process.ts';
 
 /** npm's "flat options", which its libraries take. Only those that Odradek reads are listed. */
 export type NpmOptions = {
@@ -125,10 +126,14 @@ function validate(config: Config): void {
  * because version managers put scripts on the PATH. Without a working npm, this program's location counts.
  */
 function findNpm(env: NodeJS.ProcessEnv, cwd: string): { npmPath: string; execPath: string } {
-  const { sync } = loadPackage('cross-spawn') as { sync: typeof spawnSync };
   const args = ['exec', '--offline', '--no-update-notifier', '--logs-max=0', '--call', PRINT_PATHS];
-  const { stdout } = sync('npm', args, { env, cwd, encoding: 'utf8', timeout: NPM_TIMEOUT_MS });
-  const [paths] = /^\[".+",".+"\]/m.exec(stdout ?? '') ?? [];
+  const { stdout } = runProcessSync('npm', args, {
+    env,
+    cwd,
+    mayBeScript: true,
+    timeout: NPM_TIMEOUT_MS,
+  });
+  const [paths] = /^\[".+",".+"\]/m.exec(stdout) ?? [];
   if (paths === undefined)
     return { npmPath: dirname(process.execPath), execPath: process.execPath };
   const [script, execPath] = JSON.parse(paths) as [string, string];

@@ -103,6 +103,21 @@ it.each(['src/saved.ts', 'package-lock.json'])(
   },
 );
 
+it('passes npm no list of arguments through a shell, which Node 24 warns about', () => {
+  writeFileSync(join(clone, 'package-lock.json'), '');
+  writeFileSync(
+    join(clone, 'windows.cjs'),
+    `Object.defineProperty(process, 'platform', { value: 'win32' });
+    require('node:child_process').spawnSync = (...call) => {
+      console.log(call.at(-1).shell && Array.isArray(call[1]) && call[1].length > 0 ? 'deprecated' : 'accepted');
+      return { status: 7 };
+    };`,
+  );
+  const args = ['--require', './windows.cjs', 'config/build/set-up.js'];
+  const { status, stdout } = spawnSync(process.execPath, args, { cwd: clone, encoding: 'utf8' });
+  expect([status, stdout]).toEqual([7, 'accepted\n']);
+});
+
 describe('several processes in one clone', () => {
   /** Records a run, and then blocks until the test creates the file `go` or its clone is deleted. */
   const BLOCK = `fs.appendFileSync('runs', 'run ');

@@ -1,5 +1,5 @@
 /** `odradek connect apache-kafka`: runs Apache Kafka's standalone worker, for connectors that use its internals. */
-import { spawn } from 'node:child_process';
+
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,6 +11,7 @@ import { checkJava, javaProgram } from '../../connect/java/prepare-host.ts';
 import { readConnectorFiles } from '../../connect/start/connector-files.ts';
 import { ensureWorkerJars } from '../../platform/java/connect-jars.ts';
 import { findFreePorts } from '../../platform/net/free-ports.ts';
+import { startProcess } from '../../platform/process/child-process.ts';
 import { exitText } from '../../platform/process/exit-text.ts';
 import { onStopSignal } from '../../platform/process/stop-signals.ts';
 import { printLine, printNote } from '../output.ts';
@@ -55,7 +56,7 @@ export async function runKafkaWorker(
 
 /** The first signal lets the worker commit its offsets. A second one kills it. */
 async function runUntilSignal(java: string, args: string[], env: NodeJS.ProcessEnv): Promise<void> {
-  const child = spawn(java, args, { env, stdio: ['ignore', 'inherit', 'inherit'] });
+  const child = startProcess(java, args, { env, stdio: ['ignore', 'inherit', 'inherit'] });
   let isStopping = false;
   const forget = onStopSignal(() => {
     if (isStopping) child.kill('SIGKILL');

@@ -24,6 +24,9 @@ const HELP = `
 The command gets the address in KAFKA_BOOTSTRAP_SERVERS, KAFKA_BROKERS, BOOTSTRAP_SERVERS,
 SPRING_KAFKA_BOOTSTRAP_SERVERS and others. KAFKA_* variables do not configure this broker.`;
 
+const POWERSHELL_HINT =
+  "(PowerShell drops -- unless it is quoted: write '--' before the command, or use --help for usage)";
+
 export function addRun(program: Command): Command {
   const run = program
     .command('run')
@@ -35,6 +38,9 @@ export function addRun(program: Command): Command {
       'also set this variable to the address, or to a text with {servers}, {host} or {port}; may be repeated',
       collectVariable,
     );
+  // npm's `odradek.ps1` receives no unquoted `--`.
+  if (process.platform === 'win32' && !process.argv.includes('--'))
+    run.showHelpAfterError(POWERSHELL_HINT);
   addChaosOptions(addAuditOptions(addCheckOptions(run)));
   addComposeOptions(run.addOption(testcontainersOption()).addOption(replaceAllOption()));
   return refuseOptionsAsValues(groupOptions(addBrokerOptions(run, true)))

@@ -2,8 +2,9 @@
  * The broker of `odradek run`. It is a child process that shuts down when its standard input closes, which the operating
  * system does however this process ends.
  */
-import type { ChildProcess } from 'node:child_process';
+
 import type { OptionValues } from 'commander';
+import type { ChildProcess } from '../../platform/process/child-process.ts';
 import { exitText } from '../../platform/process/exit-text.ts';
 import type { Announcement } from '../../start/addresses.ts';
 import {

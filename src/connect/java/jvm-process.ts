@@ -3,7 +3,6 @@
  * Standard output cannot carry frames, because the JVM, agents and native libraries write to it.
  */
 
-import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
@@ -12,6 +11,7 @@ import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import type { BrokerLogger } from '../../base/logger.ts';
 import { memoryLimitBytes } from '../../platform/memory-limit.ts';
+import { startProcess } from '../../platform/process/child-process.ts';
 import { clearTimeout, setTimeout } from '../../platform/real-time.ts';
 import { waitAtMost } from '../../platform/timers.ts';
 import { HostError } from '../data/hosted-plugin.ts';
@@ -64,7 +64,7 @@ export async function startJvmProcess(
       ...jvmArguments(options.options, environment, logger.level, classPath),
       'odradek.connect.Host',
     ];
-    const child = spawn(java, args, { env: environment, windowsHide: true });
+    const child = startProcess(java, args, { env: environment });
     const kill = (): void => void child.kill('SIGKILL');
     child.stdin.on('error', () => {}).end(listener.invitation);
     let tail = '';

@@ -1,16 +1,16 @@
 /** Finds Java, and compiles the host into the cache at its first use. The package contains only the host's sources. */
-import { execFile } from 'node:child_process';
+
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { chmod, mkdir, mkdtemp, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
 import { messageOf } from '../../base/error-message.ts';
 import { UserError } from '../../base/user-error.ts';
 import { ensureCompilerJar, ensureHostJars } from '../../platform/java/connect-jars.ts';
 import type { DownloadOptions } from '../../platform/java/maven.ts';
 import { cacheDirectory } from '../../platform/optional-package.ts';
+import { outputOf } from '../../platform/process/child-process.ts';
 
 export type PreparedHost = { readonly java: string; readonly classPath: string };
 
@@ -60,10 +60,9 @@ export async function prepareHost(
     ];
     log('compiling the host for Java plug-ins');
     await createAtomically(classes, (target) =>
-      promisify(execFile)(java, [...args, '-d', target, ...sources], {
+      outputOf(java, [...args, '-d', target, ...sources], {
         env: environment,
         signal: download.signal,
-        windowsHide: true,
       }),
     );
   }
@@ -78,9 +77,8 @@ export function javaProgram({ JAVA_HOME: home }: NodeJS.ProcessEnv): string {
 export async function checkJava(java: string, environment: NodeJS.ProcessEnv): Promise<string> {
   let problem: string;
   try {
-    const { stdout } = await promisify(execFile)(java, ['--list-modules'], {
+    const stdout = await outputOf(java, ['--list-modules'], {
       env: environment,
-      windowsHide: true,
     });
     const version = /^java\.base@(\d+)/m.exec(stdout)?.[1];
     if (Number(version) >= JAVA_VERSION_MIN) return stdout;

@@ -1,6 +1,7 @@
 /** Asks the user's own `docker` command, so that its context and its variables choose the daemon, as they do for Compose. */
-import { execFile } from 'node:child_process';
+
 import { UserError } from '../../base/user-error.ts';
+import { outputOf } from '../../platform/process/child-process.ts';
 
 /** The oldest release that is tested. Those before 2.24.4 cannot read `!override` in the generated file. */
 const OLDEST_COMPOSE = [2, 26] as const;
@@ -82,10 +83,11 @@ async function ask(...args: string[]): Promise<string> {
 }
 
 function capture([program = '', ...args]: readonly string[]): Promise<Result> {
-  return new Promise((resolve) => {
-    execFile(program, args, { windowsHide: true }, (error, output, errors) => {
-      if (error === null) resolve({ output });
-      else resolve({ failure: errors.trim() || error.message, isMissing: error.code === 'ENOENT' });
-    });
-  });
+  return outputOf(program, args).then(
+    (output) => ({ output }),
+    ({ stderr = '', message, code }) => ({
+      failure: stderr.trim() || message,
+      isMissing: code === 'ENOENT',
+    }),
+  );
 }

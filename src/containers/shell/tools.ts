@@ -3,7 +3,6 @@
  * are parsed and rebuilt first, so that a file becomes a private copy of the container's file.
  */
 
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,6 +11,7 @@ import type { Readable } from 'node:stream';
 import { decodeText } from '../../base/text/decode-text.ts';
 import { parseProperties, propertiesText } from '../../base/text/properties.ts';
 import { UserError } from '../../base/user-error.ts';
+import { startProcess } from '../../platform/process/child-process.ts';
 import { processWideOptions } from '../../platform/process/node-options.ts';
 import { sleep } from '../../platform/timers.ts';
 import { DEFAULT_PORT } from '../../protocol/config/endpoints.ts';
@@ -271,7 +271,7 @@ export async function runOdradek(
       writeFileSync(join(cwd, toolFileName(at)), content);
     const args = [...processWideOptions(), process.argv[1]!, ...words];
     const { signal, input, out, err } = inner;
-    const child = spawn(process.execPath, args, { cwd, env, signal, killSignal: 'SIGKILL' });
+    const child = startProcess(process.execPath, args, { cwd, env, signal, killSignal: 'SIGKILL' });
     child.stdin.on('error', () => {}).end(/produce/.test(words.slice(0, 3).join()) ? input() : '');
     const copies = [copy(child.stdout, out), copy(child.stderr, err)];
     await Promise.all([once(child, 'close'), ...copies]).finally(() => child.kill('SIGKILL'));

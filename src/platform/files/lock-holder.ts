@@ -1,8 +1,9 @@
 /** Determines whether the holder of a directory lock is still alive, as far as this process can tell. */
+
 import { closeSync, fstatSync, openSync, readdirSync, statfsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { loadPackage } from '../../base/load-package.ts';
+import { startProcess } from '../process/child-process.ts';
 import { processAgeMs } from '../process/process-table.ts';
 import { wallMs } from '../real-time.ts';
 import {
@@ -167,10 +168,10 @@ export function findKafka({ device, inode }: LockInode, kernelLocks: string): Ho
  * is unavailable.
  */
 export function takeKernelLock(file: number): Promise<boolean | null> {
-  // `node:child_process` is loaded lazily, because most startups do not need it.
-  const { spawn } = loadPackage('node:child_process') as typeof import('node:child_process');
   return new Promise((resolve) => {
-    const child = spawn('flock', ['-n', '3'], { stdio: ['ignore', 'ignore', 'ignore', file] });
+    const child = startProcess('flock', ['-n', '3'], {
+      stdio: ['ignore', 'ignore', 'ignore', file],
+    });
     child.once('error', () => resolve(null));
     child.once('exit', (code) => resolve(code === 0 ? true : code === 1 ? false : null));
   });

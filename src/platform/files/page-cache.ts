@@ -1,6 +1,7 @@
 /** Identifies the page cache that holds a directory's unflushed writes, which outlives a process but not a boot. */
+
 import { statfsSync } from 'node:fs';
-import { loadPackage } from '../../base/load-package.ts';
+import { runProcessSync } from '../process/child-process.ts';
 import { readProcFile } from './lock-file.ts';
 import { isOnLocalFileSystem } from './lock-holder.ts';
 
@@ -21,9 +22,7 @@ export function pageCacheId(directory: string): string {
 }
 
 function readBootSession(): string {
-  const { spawnSync } = loadPackage('node:child_process') as typeof import('node:child_process');
-  const { status, stdout } = spawnSync('/usr/sbin/sysctl', ['-n', 'kern.bootsessionuuid'], {
-    encoding: 'utf8',
+  const { status, stdout } = runProcessSync('/usr/sbin/sysctl', ['-n', 'kern.bootsessionuuid'], {
     timeout: SYSCTL_TIMEOUT_MS,
   });
   return status === 0 ? stdout.trim() : '';

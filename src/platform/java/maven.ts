@@ -2,14 +2,14 @@
  * Downloads jars with the user's Maven, which resolves their dependencies and applies the mirrors, proxies and
  * credentials of `settings.xml`.
  */
-import type { spawn } from 'node:child_process';
+
 import { once } from 'node:events';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { messageOf } from '../../base/error-message.ts';
-import { loadPackage } from '../../base/load-package.ts';
 import { UserError } from '../../base/user-error.ts';
+import { startProcess } from '../process/child-process.ts';
 
 export type Artifact = {
   readonly groupId: string;
@@ -89,17 +89,15 @@ export async function copyDependencies(
   // Without this directory, Maven would take its options from a `.mvn` in a parent, such as the shared /tmp.
   await mkdir(join(project, '.mvn'));
   await writeFile(join(project, '.mvn', 'jvm.config'), JVM_OPTIONS.join('\n'));
-  // Node's own `spawn` cannot run `mvn.cmd` on Windows.
-  const start = loadPackage('cross-spawn') as typeof spawn;
-  const maven = start('mvn', [...OPTIONS, GOAL], {
+  const maven = startProcess('mvn', [...OPTIONS, GOAL], {
     cwd: project,
     env,
     signal,
     stdio: ['ignore', 'pipe', 'pipe'],
-    windowsHide: true,
+    mayBeScript: true,
   });
   let output = '';
-  for (const stream of [maven.stdout, maven.stderr]) {
+  for (const stream of [maven.stdout!, maven.stderr!]) {
     stream.setEncoding('utf8').on('data', (text: string) => {
       output = (output + text).slice(-OUTPUT_KEPT);
     });

@@ -2,8 +2,9 @@
  * Looks up other processes: in `/proc` on Linux, with PowerShell on Windows and with `ps` elsewhere.
  * The `ps-list` package lists all processes, ships executables, and returns no command lines on Windows.
  */
+
 import { readFileSync } from 'node:fs';
-import { loadPackage } from '../../base/load-package.ts';
+import { outputOf, runProcessSync } from './child-process.ts';
 
 export type ProcessInfo = { readonly parentId: number; readonly commandLine: string };
 
@@ -75,23 +76,14 @@ function readLinuxStatus(id: number, field: 'PPid' | 'RssAnon'): number {
  * announces that it is ready. An ancestor that exited right after the announcement could no longer be found.
  */
 function queryPs(id: number, columns: readonly string[]): string {
-  const { spawnSync } = loadPackage('node:child_process') as typeof import('node:child_process');
   const args = ['-ww', ...columns.flatMap((it) => ['-o', `${it}=`]), '-p', String(id)];
-  return spawnSync('ps', args, { encoding: 'utf8', timeout: LOOKUP_TIMEOUT_MS }).stdout ?? '';
+  return runProcessSync('ps', args, { timeout: LOOKUP_TIMEOUT_MS }).stdout;
 }
 
 async function queryPowerShell(id: number): Promise<string> {
-  const { execFile } = await import('node:child_process');
   const script = `Get-CimInstance Win32_Process -Filter 'ProcessId=${id}' | % { $_.ParentProcessId,$_.CommandLine -join ' ' }`;
   const args = ['-NoProfile', '-NonInteractive', '-Command', script];
-  return new Promise((resolve, reject) => {
-    execFile(
-      'powershell.exe',
-      args,
-      { timeout: LOOKUP_TIMEOUT_MS, windowsHide: true },
-      (error, output) => (error === null ? resolve(output) : reject(error)),
-    );
-  });
+  return outputOf('powershell.exe', args, { timeout: LOOKUP_TIMEOUT_MS });
 }
 
 function isRunning(id: number): boolean {

@@ -3,10 +3,11 @@
  * whole process on one huge allocation, buffers count towards no heap limit, and all threads share libuv's pool.
  * `supervise-service.ts` is the child's side.
  */
-import { type ChildProcess, fork } from 'node:child_process';
+
 import type { Socket } from 'node:net';
 import { totalmem } from 'node:os';
 import { ACTIVITY_FD, ActivityReader } from '../../platform/process/activity-trace.ts';
+import { type ChildProcess, startProcess } from '../../platform/process/child-process.ts';
 import { exitText } from '../../platform/process/exit-text.ts';
 import { processWideOptions } from '../../platform/process/node-options.ts';
 import { waitAtMost } from '../../platform/timers.ts';
@@ -32,8 +33,7 @@ export function startServiceProcess(
   events: RunnerEvents,
   environment: NodeJS.ProcessEnv = process.env,
 ): Runner {
-  const child = fork(options.entry, [], {
-    execArgv: processWideOptions(),
+  const child = startProcess(process.execPath, [...processWideOptions(), options.entry], {
     env: { UV_THREADPOOL_SIZE: THREAD_POOL_SIZE, ...environment },
     serialization: 'advanced',
     // The output is piped, because a child switches an inherited pipe to blocking mode, also for its parent.

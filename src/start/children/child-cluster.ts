@@ -3,13 +3,13 @@
  * others keep running, so that users can watch a failover.
  */
 
-import type { ChildProcess } from 'node:child_process';
 import { resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { UserError } from '../../base/user-error.ts';
 import type { KafkaConfig } from '../../broker/core/config/kafka-config.ts';
 import { StoppedAtStartError } from '../../broker/runtime/broker-process.ts';
 import { withoutLink } from '../../platform/files/symbolic-links.ts';
+import type { ChildProcess } from '../../platform/process/child-process.ts';
 import { exitText } from '../../platform/process/exit-text.ts';
 import { NonBlockingOutput } from '../../platform/process/non-blocking-output.ts';
 import type { AnnouncedUrls } from '../../protocol/describe-diagnostics.ts';

@@ -2,9 +2,13 @@
  * Runs `odradek start` as a child process, for `--brokers`, `--detach` and `odradek run`. The options travel in the
  * environment, because other users can read a command line and the options may contain passwords and keys.
  */
-import type { ChildProcess, StdioOptions } from 'node:child_process';
+
 import type { OptionValues } from 'commander';
-import { loadPackage } from '../../base/load-package.ts';
+import {
+  type ChildProcess,
+  type StdioOptions,
+  startProcess,
+} from '../../platform/process/child-process.ts';
 import { flushWarnings } from '../../platform/process/pino-logger.ts';
 import type { Announcement } from '../addresses.ts';
 
@@ -34,12 +38,9 @@ export type ChildSettings = {
 
 /** Spawns the child in its own process group, so that Ctrl-C reaches only this process, which decides what follows. */
 export function spawnStart({ options, args = [], env, stdio }: ChildSettings): ChildProcess {
-  // `node:child_process` is loaded lazily, because every startup loads this module and few spawn a process.
-  const { spawn } = loadPackage('node:child_process') as typeof import('node:child_process');
   const [, launcher = ''] = process.argv;
-  return spawn(process.execPath, [...process.execArgv, launcher, 'start', ...args], {
+  return startProcess(process.execPath, [...process.execArgv, launcher, 'start', ...args], {
     detached: true,
-    windowsHide: true,
     env: { ...env, [OPTIONS_VARIABLE]: JSON.stringify(options) },
     stdio: [...stdio, 'ipc'],
   });

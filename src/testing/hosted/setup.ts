@@ -2,11 +2,12 @@
  * `globalSetup: 'odradek/hosted/setup'` starts the hosts of `odradek/hosted`, for Vitest and Jest. They keep running between
  * runs in watch mode, and end with the runner's process.
  */
-import { spawn } from 'node:child_process';
+
 import type { Socket } from 'node:net';
 import { availableParallelism } from 'node:os';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
+import { startProcess } from '../../platform/process/child-process.ts';
 import { HOSTS_VARIABLE } from './hosts-variable.ts';
 
 /** A host has one thread. The tests and their clients need the other processors. */
@@ -31,10 +32,9 @@ function startHost(onEnd: () => void): Promise<string> {
   const program = fileURLToPath(new URL(`${root}/bin/odradek.js`, url));
   // `KAFKA_*` variables belong to the application under test.
   const variables = Object.entries(process.env).filter(([name]) => !name.startsWith('KAFKA_'));
-  const child = spawn(process.execPath, [program, 'host', '--with-stdin'], {
+  const child = startProcess(process.execPath, [program, 'host', '--with-stdin'], {
     env: Object.fromEntries(variables),
     stdio: ['pipe', 'pipe', 'inherit'],
-    windowsHide: true,
   });
   return new Promise((resolve, reject) => {
     child.on('error', reject).on('close', (code, signal) => {
@@ -43,7 +43,7 @@ function startHost(onEnd: () => void): Promise<string> {
       if (code !== 0) process.emitWarning(message, 'OdradekWarning');
       reject(new Error(message));
     });
-    createInterface({ input: child.stdout }).on('line', (line) => {
+    createInterface({ input: child.stdout! }).on('line', (line) => {
       // A module that NODE_OPTIONS preloads may print first, and Connect's plug-ins may print later.
       if (!line.startsWith('{"hostUrl"')) return void process.stderr.write(`${line}\n`);
       for (const handle of [child, child.stdin as Socket, child.stdout as Socket]) handle.unref();

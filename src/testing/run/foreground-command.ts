@@ -1,11 +1,20 @@
 /** Runs the user's command as a shell would: with this process's standard streams, its signals and its exit status. */
-import { type ChildProcess, type StdioOptions, spawn } from 'node:child_process';
+
+import { writeSync } from 'node:fs';
+import type { Socket } from 'node:net';
 import { constants } from 'node:os';
 import { isatty } from 'node:tty';
-import { loadPackage } from '../../base/load-package.ts';
+import {
+  AS_TREE,
+  type ChildProcess,
+  type StdioOptions,
+  signalTree,
+  startProcess,
+} from '../../platform/process/child-process.ts';
 import { exitText } from '../../platform/process/exit-text.ts';
 import { isForegroundScript, onPackageManagerExit } from '../../platform/process/parent-exit.ts';
 import { clearTimeout, setTimeout } from '../../platform/real-time.ts';
+import { waitAtMost } from '../../platform/timers.ts';
 
 /** An exit code, or the signal that ended a process. */
 export type ExitStatus = number | NodeJS.Signals;
@@ -49,6 +58,7 @@ const STDIO: Readonly<Record<CommandOutput, StdioOptions>> = {
 };
 /** How long a command that has reached its time limit may take to shut down. */
 const KILL_DELAY_MS = 10_000;
+const DRAIN_MS_MAX = 1000;
 
 export type CommandSettings = {
   readonly output: CommandOutput;
@@ -67,15 +77,13 @@ export async function runInForeground(
   env: NodeJS.ProcessEnv,
   { output, limitMs, onSignal, outputFd, note }: CommandSettings,
 ): Promise<ExitStatus> {
-  // Node's own `spawn` cannot run the `.cmd` files through which Windows provides npm, Maven and Gradle.
-  const start = IS_WINDOWS ? (loadPackage('cross-spawn') as typeof spawn) : spawn;
   // Node makes a pipe non-blocking when it first uses it, which would also affect a running command. `spawn` undoes that.
   void process.stderr;
   // A shell does not pass signals on, so a time limit reaches the tests behind `npm test` only through a process group.
-  const detached = limitMs !== undefined && !IS_WINDOWS;
+  const detached = limitMs !== undefined && AS_TREE.detached;
   let child: ChildProcess | undefined;
   const send = (signal: NodeJS.Signals): void => {
-    if (detached && child?.pid !== undefined) signalGroup(child.pid, signal);
+    if (child !== undefined && (detached || IS_WINDOWS)) signalTree(child, signal);
     else child?.kill(signal);
   };
   const stopForwarding = forwardSignals(send, !detached, onSignal);
@@ -87,10 +95,19 @@ export async function runInForeground(
     : null;
   const endLimit = limitMs === undefined ? null : enforceLimit(limitMs, send);
   try {
-    const stdio: StdioOptions =
-      outputFd === undefined ? STDIO[output] : ['ignore', outputFd, outputFd];
-    child = start(name, args, { env, stdio, detached });
-    return await exitOf(child);
+    // Git Bash takes a file that Node has opened for appending for read-only, so on Windows the output is copied.
+    const target = IS_WINDOWS ? 'pipe' : outputFd;
+    const stdio: StdioOptions = outputFd === undefined ? STDIO[output] : ['ignore', target, target];
+    child = startProcess(name, args, {
+      env,
+      stdio,
+      detached,
+      mayBeScript: true,
+      isUsersCommand: true,
+    });
+    return await (IS_WINDOWS && outputFd !== undefined
+      ? copyUntilExit(child, outputFd)
+      : exitOf(child));
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     const reason = { ENOENT: 'command not found', EACCES: 'permission denied' }[code ?? ''];
@@ -110,6 +127,28 @@ function exitOf(child: ChildProcess): Promise<ExitStatus> {
   });
 }
 
+async function copyUntilExit(child: ChildProcess, fd: number): Promise<ExitStatus> {
+  const streams = [child.stdout!, child.stderr!];
+  const closed = new Promise((resolve) => child.once('close', resolve));
+  for (const stream of streams) {
+    stream.on('data', (bytes: Buffer) => {
+      try {
+        writeSync(fd, bytes);
+      } catch (error) {
+        if ((error as NodeJS.ErrnoException).code !== 'ENOSPC') throw error;
+      }
+    });
+  }
+  try {
+    const status = await exitOf(child);
+    // A descendant that outlives the command, such as Gradle's daemon, keeps the pipes open.
+    await waitAtMost(closed, DRAIN_MS_MAX);
+    return status;
+  } finally {
+    for (const stream of streams) (stream as Socket).removeAllListeners('data').resume().unref();
+  }
+}
+
 /** Returns the function to call when the command has exited. After a timeout, it kills the remaining descendants. */
 function enforceLimit(limitMs: number, send: (signal: NodeJS.Signals) => void): () => void {
   let hasExpired = false;
@@ -122,15 +161,6 @@ function enforceLimit(limitMs: number, send: (signal: NodeJS.Signals) => void): 
     clearTimeout(timer);
     if (hasExpired) send('SIGKILL');
   };
-}
-
-export function signalGroup(leaderId: number, signal: NodeJS.Signals): void {
-  try {
-    process.kill(-leaderId, signal);
-  } catch (error) {
-    // All processes of the group have exited. macOS reports EPERM while they are zombies.
-    if (!['ESRCH', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
-  }
 }
 
 /**

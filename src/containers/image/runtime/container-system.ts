@@ -1,8 +1,9 @@
 /** The container's real file system and shell, as the translation of its settings uses them. */
-import { spawnSync } from 'node:child_process';
+
 import { accessSync, constants, existsSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { listUserDirectory, readUserText } from '../../../platform/files/user-file.ts';
+import { runProcessSync } from '../../../platform/process/child-process.ts';
 import { type ContainerFiles, parseMounts } from '../container-files.ts';
 
 const MOUNT_INFO = '/proc/self/mountinfo';
@@ -30,10 +31,8 @@ function isWritable(directory: string): boolean {
 
 /** Returns what a shell command prints. Its errors go to the container's log. */
 export function commandOutput(command: string): string {
-  const { stdout } = spawnSync('bash', ['-c', command], {
-    encoding: 'utf8',
+  return runProcessSync('bash', ['-c', command], {
     stdio: ['ignore', 'pipe', 'inherit'],
     timeout: COMMAND_TIMEOUT_MS,
-  });
-  return stdout ?? '';
+  }).stdout;
 }

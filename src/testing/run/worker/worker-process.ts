@@ -1,11 +1,15 @@
 /** One life of the worker: a shell command and its descendants. */
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import {
+  AS_TREE,
+  type ChildProcess,
+  signalTree,
+  startProcess,
+} from '../../../platform/process/child-process.ts';
 import { exitText } from '../../../platform/process/exit-text.ts';
 import { nowMs } from '../../../platform/real-time.ts';
 import { sleep } from '../../../platform/timers.ts';
-import { type CommandOutput, signalGroup } from '../foreground-command.ts';
+import type { CommandOutput } from '../foreground-command.ts';
 
-const IS_WINDOWS = process.platform === 'win32';
 const SHUTDOWN_MS_MAX = 10_000;
 const POLL_INTERVAL_MS = 20;
 
@@ -25,10 +29,11 @@ export class WorkerProcess {
     output: CommandOutput,
     onOutput?: (chunk: Buffer) => void,
   ) {
-    this.child = spawn(command, {
+    this.child = startProcess(command, [], {
+      ...AS_TREE,
       env,
       shell: true,
-      detached: !IS_WINDOWS,
+      isUsersCommand: true,
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     const forward = (to: NodeJS.WriteStream) => (bytes: Buffer) =>
@@ -64,9 +69,6 @@ export class WorkerProcess {
   }
 
   private signal(signal: NodeJS.Signals): void {
-    const { pid } = this.child;
-    if (pid === undefined || this.isGone) return;
-    if (!IS_WINDOWS) signalGroup(pid, signal);
-    else if (this.exit === null) spawnSync('taskkill', ['/pid', String(pid), '/t', '/f']);
+    if (!this.isGone) signalTree(this.child, signal);
   }
 }

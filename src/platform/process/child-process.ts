@@ -1,0 +1,113 @@
+/**
+ * The only module that starts child processes, and that ends a process with its descendants.
+ *
+ * On Windows, a child of a process without a console, such as a detached broker, would open a console window, and closing
+ * that window would kill it. Every child is therefore hidden, except the user's own commands.
+ */
+import type * as Node from 'node:child_process';
+import { loadPackage } from '../../base/load-package.ts';
+
+export type { ChildProcess, StdioOptions } from 'node:child_process';
+
+type OwnOptions = {
+  /** The program may be a `.cmd` file, as npm, Maven and Gradle are on Windows. Node's own functions cannot run those. */
+  readonly mayBeScript?: boolean;
+  /** The user's command shares the console, from which it gets Ctrl-C, and may open windows. */
+  readonly isUsersCommand?: boolean;
+};
+type Options<Base> = Omit<Base, 'windowsHide'> & OwnOptions;
+type Words = readonly string[];
+
+const IS_WINDOWS = process.platform === 'win32';
+
+/** `node:child_process` is loaded on first use, because most startups do not need it. */
+function prepare<Base extends object>({
+  mayBeScript,
+  isUsersCommand,
+  ...options
+}: Base & OwnOptions) {
+  const node = loadPackage('node:child_process') as typeof Node;
+  const scripts =
+    IS_WINDOWS && mayBeScript === true
+      ? (loadPackage('cross-spawn') as typeof Node.spawn & { sync: typeof Node.spawnSync })
+      : undefined;
+  return {
+    spawn: scripts ?? node.spawn,
+    spawnSync: scripts?.sync ?? node.spawnSync,
+    execFile: node.execFile,
+    options: { ...options, windowsHide: isUsersCommand !== true },
+  };
+}
+
+export function startProcess(
+  program: string,
+  args: Words,
+  options: Options<Node.SpawnOptionsWithoutStdio>,
+): Node.ChildProcessWithoutNullStreams;
+export function startProcess(
+  program: string,
+  args: Words,
+  options: Options<Node.SpawnOptions>,
+): Node.ChildProcess;
+export function startProcess(
+  program: string,
+  args: Words,
+  given: Options<Node.SpawnOptions>,
+): Node.ChildProcess {
+  const { spawn, options } = prepare(given);
+  // Node would kill only the `cmd.exe` in front of a script, after which the descendants cannot be found.
+  const abortSignal = IS_WINDOWS && given.mayBeScript === true ? given.signal : undefined;
+  let child: Node.ChildProcess | undefined;
+  const end = (): void => child && signalTree(child, 'SIGKILL');
+  abortSignal?.addEventListener('abort', end);
+  child = spawn(program, args, options);
+  return child.once('close', () => abortSignal?.removeEventListener('abort', end));
+}
+
+/** Blocks until a program has exited. Its output is read as UTF-8. */
+export function runProcessSync(
+  program: string,
+  args: Words,
+  given: Options<Node.SpawnSyncOptions> = {},
+): { readonly status: number | null; readonly stdout: string } {
+  const { spawnSync, options } = prepare(given);
+  const { status, stdout } = spawnSync(program, args, { ...options, encoding: 'utf8' });
+  return { status, stdout: stdout ?? '' };
+}
+
+/** Resolves to a program's standard output. If it fails, the error has its `stdout` and `stderr`. */
+export function outputOf(
+  program: string,
+  args: Words,
+  given: Pick<Node.ExecFileOptions, 'env' | 'signal' | 'timeout'> = {},
+): Promise<string> {
+  const { execFile, options } = prepare(given);
+  return new Promise((resolve, reject) => {
+    execFile(program, args, options, (error, stdout, stderr) =>
+      error === null ? resolve(stdout) : reject(Object.assign(error, { stdout, stderr })),
+    );
+  });
+}
+
+/** The options with which `signalTree` reaches the descendants of a child. */
+export const AS_TREE: { readonly detached: boolean } = { detached: !IS_WINDOWS };
+
+/**
+ * Signals a child that was started with `AS_TREE`, and its descendants. Windows has no signals, so there it kills them,
+ * and finds them only while the child is alive.
+ */
+export function signalTree(child: Node.ChildProcess, signal: NodeJS.Signals): void {
+  if (child.pid === undefined) return;
+  if (IS_WINDOWS) {
+    if (child.exitCode !== null || child.signalCode !== null) return;
+    const { status } = runProcessSync('taskkill', ['/pid', String(child.pid), '/t', '/f']);
+    if (status !== 0) child.kill();
+    return;
+  }
+  try {
+    process.kill(-child.pid, signal);
+  } catch (error) {
+    // All processes of the group have exited. macOS reports EPERM while they are zombies.
+    if (!['ESRCH', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
+  }
+}
