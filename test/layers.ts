@@ -19,6 +19,7 @@ const BROKER_CORES: Record<string, readonly string[]> = {
   'share-state': [],
   'share-partition': ['share-state'],
   why: ['group'],
+  hints: ['why'],
   metadata: ['config'],
   authentication: ['config', 'metadata'],
   telemetry: ['config', 'metadata'],

@@ -23,6 +23,7 @@ import type { TransactionTag } from './coordinators/transactions/peer-transactio
 import type { KafkaConfig } from './core/config/kafka-config.ts';
 import type { FindKeyStoreProblem } from './core/config/tls-change.ts';
 import { IntactReplicas } from './core/controller/partitions/intact-replicas.ts';
+import type { ClientEventListener } from './core/hints/client-events.ts';
 import { newAuthorizer } from './core/metadata/authorizer.ts';
 import { latestMetadataVersion } from './core/metadata/features.ts';
 import type { EndPoint, MetadataImageView } from './core/metadata/image.ts';
@@ -94,6 +95,8 @@ export type BrokerOptions = {
   readonly newTier?: NewRemoteTier | null;
   /** The fault injection hook of a test. Null or absent means no fault injection. */
   readonly faultPort?: FaultPort | null;
+  /** Receives the events from which a test's hints are derived. Default: the broker does not watch its clients. */
+  readonly onClientEvent?: ClientEventListener | undefined;
   /** Decompresses produced batches in advance. Default: none. */
   readonly summarizer?: BatchSummarizer | undefined;
   /** The simulator lowers the budget of a tick, so that its small jobs run in slices too. */

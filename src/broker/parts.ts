@@ -43,6 +43,7 @@ import { Replication } from './replication/replication.ts';
 import { RegisteredSchemas } from './schemas/registered-schemas.ts';
 import type { ApiTable } from './server/api-table.ts';
 import { servedApis } from './server/apis.ts';
+import { ClientWatch } from './server/client-watch/client-watch.ts';
 import type { RequestPorts } from './server/request-ports.ts';
 import type { RemoteTier } from './tiering/remote-tier.ts';
 
@@ -68,6 +69,7 @@ export class Parts extends NodeParts implements RequestPorts {
   readonly fetchSessions: FetchSessions;
   readonly lastFetches: LastFetches;
   readonly earlyFetches: EarlyFetches | null;
+  readonly clientWatch: ClientWatch | null;
   readonly redeliveries: Redeliveries;
   readonly produceWatch: ProduceCounters;
   readonly refusedBatches: RefusedBatches = new RefusedBatches();
@@ -124,6 +126,7 @@ export class Parts extends NodeParts implements RequestPorts {
     this.lastFetches = new LastFetches();
     const early = config.string('odradek.fetch.early.response').toLowerCase();
     this.earlyFetches = early === 'false' ? null : new EarlyFetches(this, early === 'true');
+    this.clientWatch = options.onClientEvent ? new ClientWatch(this, options.onClientEvent) : null;
     this.redeliveries = new Redeliveries();
     this.produceWatch = new ProduceCounters();
     this.tier = newTier(this, options);

@@ -86,6 +86,7 @@ function forgetClosed(broker: Parts): void {
     broker.clientInstances.onConnectionClosed(connectionId);
     broker.lastFetches.onConnectionClosed(connectionId);
     broker.earlyFetches?.onConnectionClosed(connectionId);
+    broker.clientWatch?.onConnectionClosed(connectionId);
     if (connection.requester.isController) broker.controller.onConnectionClosed(connectionId);
   }
 }

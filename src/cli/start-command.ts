@@ -73,12 +73,18 @@ export function addStart(program: Command): void {
       if (inherited === null) await prepareUserStart(settings, options);
       // A stack has clients of its own, so it watches its published ports instead.
       else if (!options['compose']) onFirstClient(() => tellParent({ event: 'client' }));
+      if (options['reportsClientEvents'] === true) await reportClientEvents();
       if (inherited === null && options['detach'] === true) {
         await (await import('./detached/detach.ts')).startDetached(settings, options);
       } else {
         await runStart(settings, options, await announcerOf(settings, options, inherited !== null));
       }
     });
+}
+
+async function reportClientEvents(): Promise<void> {
+  const { subscribeToClientEvents } = await import('../broker/runtime/client-event-channel.ts');
+  subscribeToClientEvents((published) => tellParent({ event: 'clientEvent', ...published }));
 }
 
 /** Parses a port, a host, or both. */

@@ -13,14 +13,17 @@ export type Wait = 'rebalanceDelay' | 'heartbeats' | 'earlyFetch';
 export const ALL_WAITS: readonly Wait[] = ['rebalanceDelay', 'heartbeats', 'earlyFetch'];
 
 const CLASSIC_DELAY = 'group.initial.rebalance.delay.ms';
+const STREAMS_DELAY = 'group.streams.initial.rebalance.delay.ms';
 const HEARTBEAT_INTERVAL_MS = '300';
 
 const CONFIGS: Readonly<Record<Wait, (given: Properties) => readonly Entry[]>> = {
   // The marker lets a failure report tell this default from a delay that the suite has removed itself.
   rebalanceDelay: (given) => [
     [CLASSIC_DELAY, '0'],
-    ['group.streams.initial.rebalance.delay.ms', '0'],
-    ...(given.has(CLASSIC_DELAY) ? [] : [['odradek.rebalance.delay.removed', 'true'] as const]),
+    [STREAMS_DELAY, '0'],
+    ...(given.has(CLASSIC_DELAY) || given.has(STREAMS_DELAY)
+      ? []
+      : [['odradek.rebalance.delay.removed', 'true'] as const]),
   ],
   // Members learn of a rebalance only at the next heartbeat, so with Kafka's 5 s a second consumer would wait up to 10 s.
   heartbeats: (given) =>

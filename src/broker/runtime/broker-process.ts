@@ -29,24 +29,25 @@ import { clientsOf } from '../connection-handover.ts';
 import type { Transport } from '../connections/transport.ts';
 import type { KafkaConfig } from '../core/config/kafka-config.ts';
 import type { EndPoint } from '../core/metadata/image.ts';
-import type { AdminServer, ProcessView, StartAdmin } from '../inspect/process-view.ts';
+import type { AdminServer, ProcessView } from '../inspect/process-view.ts';
 import type { Intervention } from '../interventions.ts';
-import { openRecorder, type RecordingOptions } from '../recorder/open-recorder.ts';
+import { openRecorder } from '../recorder/open-recorder.ts';
 import type { Recorder } from '../recorder/recorder.ts';
 import { checkAccessConfig } from '../security/authentication/check-access-config.ts';
-import type { FaultPort } from '../server/fault-port.ts';
 import { withLastDynamicConfigs } from '../storage/last-dynamic-configs.ts';
 import { allLogDirs } from '../storage/storage-format.ts';
+import type { BrokerProcessOptions } from './broker-process-options.ts';
+import { clientEventListener } from './client-event-channel.ts';
 import { DeferringDisk } from './disk/deferring-disk.ts';
 import { FileDisk } from './disk/file-disk.ts';
-import { type DiskFaults, MemoryDisk } from './disk/memory-disk.ts';
+import { MemoryDisk } from './disk/memory-disk.ts';
 import { newWriteLane } from './disk/write-lane.ts';
 import { DynamicListeners } from './dynamic-listeners.ts';
 import { isUnformatted } from './is-unformatted.ts';
 import type { KillEvidence } from './kill-evidence.ts';
 import { lockLogDirs } from './lock-log-dirs.ts';
 import { logDirError } from './log-dir-error.ts';
-import { type LimitAt, memoryDiskLimit } from './memory/memory-disk-limit.ts';
+import { memoryDiskLimit } from './memory/memory-disk-limit.ts';
 import { newClient, newServer } from './net/node-sockets.ts';
 import { SocketEventRelay } from './net/socket-event-relay.ts';
 import type { TcpClient } from './net/tcp-client.ts';
@@ -58,25 +59,10 @@ import { systemSecrets } from './secrets.ts';
 import { SummaryThread } from './summaries/summary-thread.ts';
 import { TickConditions } from './tick-conditions.ts';
 import { TickLoop } from './tick-loop.ts';
-import { openTier, type Tier, type TierOptions } from './tiering/open-tier.ts';
+import { openTier, type Tier } from './tiering/open-tier.ts';
 import { NodeTls } from './tls/node-tls.ts';
 
-export type BrokerProcessOptions = RecordingOptions &
-  TierOptions & {
-    /** With `odradek.memory`: the in-memory disk that an earlier broker left when it was stopped or killed. */
-    readonly memoryDisk?: MemoryDisk;
-    /** With `odradek.memory`: the limit for the data, if the broker shares it with others. */
-    readonly sharedLimit?: LimitAt | undefined;
-    /** If set, a dynamic config that adds a listener or changes the files of one is refused with this reason. */
-    readonly listenersFixedBecause?: string | undefined;
-    readonly startAdmin: StartAdmin;
-    /** For tests: creates a fault injection port for each broker instance that this process runs. */
-    readonly newFaultPort?: (() => FaultPort) | undefined;
-    /** For tests: faults to inject into the in-memory disk. */
-    readonly diskFaults?: DiskFaults | undefined;
-    /** Lets the process exit while the broker is serving, but not during startup or shutdown. Default: false. */
-    readonly unref?: boolean;
-  };
+export type { BrokerProcessOptions };
 
 /** How long shutdown waits for in-flight requests before it closes their connections. */
 const STOP_TIMEOUT_MS = 5000;
@@ -314,6 +300,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
       absoluteLogDirs: this.fileDisk === null ? undefined : absolutePaths(this.config.logDirs),
       intactEpochs: this.evidence.intactEpochs,
       faultPort: this.options.newFaultPort?.() ?? null,
+      onClientEvent: clientEventListener(this.config, this.options.onClientEvent),
       newTier: this.tier?.newTier ?? null,
     };
     const times = [this.nowMs(), this.wallMs()] as const;

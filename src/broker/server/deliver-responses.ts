@@ -77,6 +77,7 @@ function deliverToClient(broker: RequestPorts, answer: QueuedResponse): void {
     return;
   }
   const leaving = faultPort.onAnswer(slot, answer, broker.nowMs);
+  if (leaving?.answer !== answer) broker.clientWatch?.onFault(slot);
   if (leaving !== null) deliverWithFault(broker, slot, leaving);
 }
 
@@ -114,6 +115,7 @@ function reply(broker: RequestPorts, slot: ReplySlot, { kind, response }: Queued
       fill(broker, slot, encodeReply(apis, slot, response!));
       return;
     case 'frame':
+      broker.clientWatch?.onForwardedResponse(slot, response as Buffer);
       fill(broker, slot, withLength(response as Buffer));
       return;
     case 'none':
@@ -133,6 +135,7 @@ function countErrors(broker: RequestPorts, slot: ReplySlot, response: object): v
   const { errorCount } = counters;
   counters.onReply(slot.inner?.apiKey ?? slot.apiKey, response);
   const hasErrors = counters.errorCount !== errorCount;
+  broker.clientWatch?.onResponse(slot, response, hasErrors);
   const isAwaited = clientRefusals.hasUnresolvedErrors(slot);
   if (!hasErrors && !isAwaited) return;
   const requester = connections.find(slot.connectionId)?.requester;

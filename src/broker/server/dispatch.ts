@@ -137,6 +137,7 @@ function handleFrame(
     upConvertProduce(broker, context, request as ProduceRequest);
   const isForwarded =
     api.isForwardable && !connection.requester.isController && !broker.controller.isActive;
+  broker.clientWatch?.onRequest(context, request);
   const { faultPort } = broker;
   const isRepeat = faultPort !== null && repeatsFetch(broker, connection, apiKey, request);
   const taken =

@@ -39,6 +39,7 @@ import type {
 } from '../replication/directory-assignment.ts';
 import type { ReplicationFollowUp } from '../replication/replication.ts';
 import type { ApiTable } from './api-table.ts';
+import type { ClientWatch } from './client-watch/client-watch.ts';
 import type { DecidedConfigs } from './config-forwarding.ts';
 import type { FaultPort } from './fault-port.ts';
 import type { RecentClientErrors } from './recent-client-errors.ts';
@@ -59,6 +60,8 @@ export interface RequestPorts
   readonly tickets: InternalTickets<FollowUp>;
   /** The fault injection hook. Null outside tests. */
   readonly faultPort: FaultPort | null;
+  /** Null unless `odradek run` or a test library may ask for hints. */
+  readonly clientWatch: ClientWatch | null;
   /** Rate-limited warnings about invalid or rejected requests. */
   readonly refusals: RateLimitedWarnings;
   readonly clientRefusals: RecentClientErrors;

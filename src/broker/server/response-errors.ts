@@ -31,6 +31,22 @@ export function errorsIn(apiKey: number, response: object): LocatedError[] {
   return errors;
 }
 
+/** Returns the first topics for which the response reports success. A response may name a topic only by its id. */
+export function successfulTopics(
+  apiKey: number,
+  response: object,
+  countMax: number,
+): Pick<LocatedError, 'topic' | 'topicId'>[] {
+  const found: ErrorLocation[] = [];
+  findOutcome(apiKey, response, (errorCode, place) => {
+    const { topic, topicId } = found.at(-1) ?? NO_LOCATION;
+    const isNew = place.topic !== topic || place.topicId !== topicId;
+    if (errorCode === ErrorCode.NONE && isNew) found.push(place);
+    return found.length === countMax;
+  });
+  return found;
+}
+
 /** Returns whether the response reports success for the given topic and partition. */
 export function isSuccessFor(
   apiKey: number,

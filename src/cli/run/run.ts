@@ -1,5 +1,6 @@
 /** `odradek run`: starts a broker, runs a command against it, stops the broker, and exits as the command did. */
 import { messageOf } from '../../base/error-message.ts';
+import { subscribeToClientEvents } from '../../broker/runtime/client-event-channel.ts';
 import { waitAtMost } from '../../platform/timers.ts';
 import { type CommandRun, runCommand } from '../../testing/run/command-run.ts';
 import {
@@ -20,6 +21,7 @@ import type { ConnectionOptions } from '../client-options.ts';
 import { printNote } from '../output.ts';
 import { repeatingCommand } from './chaos-options.ts';
 import { type RunOptions, startRunBroker } from './run-broker.ts';
+import { RunHints } from './run-hints.ts';
 
 const DIAGNOSIS_TIMEOUT_MS = 15_000;
 
@@ -29,8 +31,13 @@ export async function runWithBroker(
 ): Promise<void> {
   const { audit, source, printer } = settings;
   if (audit !== null) beginReport(audit, printer);
-  const started = await startRunBroker(settings, { isFirst: true, isQuiet: false });
+  const hints = new RunHints(settings);
+  const options = { ...settings.options, reportsClientEvents: true };
+  const started = await startRunBroker({ ...settings, options }, { isFirst: true, isQuiet: false });
   const broker = started.process;
+  broker.onClientEvent = (event) => hints.add(event);
+  // The brokers of containers run in this process.
+  if (source !== undefined) subscribeToClientEvents(broker.onClientEvent);
   const plan = {
     chaos: null,
     output: audit?.isJson === true ? 'stderr' : 'inherit',
@@ -44,11 +51,20 @@ export async function runWithBroker(
   const hasFailed = status !== 0 && !TERMINATION_SIGNALS.includes(status);
   const hasDied = !broker.isRunning;
   if (hasDied) printNote(`odradek: the broker exited before the command (${await broker.ended})`);
-  else if (hasFailed) await printDiagnosis(started.connection, audit !== null);
+  const stuck = hasFailed && !hasDied ? await diagnose(started.connection, audit !== null) : [];
+  // The broker's last events have arrived once it has exited.
   await broker.stop();
+  if (hasFailed)
+    printList('the command failed, and the broker reports', [
+      ...stuck,
+      ...hints.failureLines(stuck),
+    ]);
+  else if (status === 0)
+    printList('the command passed, but may fail on Apache Kafka', hints.successLines());
   const isUsed = source === undefined || broker.hasServedClient;
-  if (((hasFailed && isUsed) || hasDied) && broker.log !== '') {
-    printNote(`odradek: the broker's log ends with:\n${broker.log.trimEnd()}`);
+  const log = broker.logWithoutStartupWarnings();
+  if (((hasFailed && isUsed) || hasDied) && log !== '') {
+    printNote(`odradek: the broker's log ends with:\n${log}`);
   }
   if (!source && !broker.hasServedClient && !hasDied && status !== EXIT_CODE_NOT_FOUND) {
     printNote(started.unusedNote);
@@ -95,17 +111,20 @@ async function report(
   );
 }
 
-/** Prints what `odradek why` finds. It never rejects, so that the command's own failure stays the result. */
-async function printDiagnosis(connection: ConnectionOptions, omitsAudit: boolean): Promise<void> {
-  const print = async (): Promise<void> => {
-    const { findStuck } = await import('../why/why.ts');
-    const lines = await findStuck(connection, omitsAudit);
-    if (lines.length > 0)
-      printNote(['odradek: the command failed, and the broker reports:', ...lines].join('\n  '));
-  };
+/** Returns what `odradek why` finds. It never rejects, so that the command's own failure stays the result. */
+async function diagnose(connection: ConnectionOptions, omitsAudit: boolean): Promise<string[]> {
   try {
-    if (!(await waitAtMost(print(), DIAGNOSIS_TIMEOUT_MS))) throw new Error('it does not respond');
+    const lines = import('../why/why.ts').then(({ findStuck }) =>
+      findStuck(connection, omitsAudit),
+    );
+    if (!(await waitAtMost(lines, DIAGNOSIS_TIMEOUT_MS))) throw new Error('it does not respond');
+    return await lines;
   } catch (error) {
     printNote(`odradek: cannot ask the broker why the command failed: ${messageOf(error)}`);
+    return [];
   }
+}
+
+function printList(title: string, lines: readonly string[]): void {
+  if (lines.length > 0) printNote([`odradek: ${title}:`, ...lines].join('\n  '));
 }

@@ -4,6 +4,7 @@
  */
 
 import type { OptionValues } from 'commander';
+import type { PublishedEvent } from '../../broker/runtime/client-event-channel.ts';
 import type { ChildProcess } from '../../platform/process/child-process.ts';
 import { exitText } from '../../platform/process/exit-text.ts';
 import type { Announcement } from '../../start/addresses.ts';
@@ -28,8 +29,11 @@ export class TemporaryBroker {
   hasServedClient: boolean = false;
   /** The client properties for a Compose stack, whose published listeners may require credentials. */
   adminClient: ReadonlyMap<string, string> | undefined;
+  /** Receives the client events of a broker with the option `reportsClientEvents`. */
+  onClientEvent: (published: PublishedEvent) => void = () => {};
   private readonly child: ChildProcess;
   private readonly options: OptionValues;
+  private startupWarnings: readonly string[] = [];
 
   constructor(options: OptionValues, showsLog: boolean) {
     this.options = options;
@@ -47,6 +51,7 @@ export class TemporaryBroker {
     onChildEvent(this.child, (it) => {
       if (it.event === 'client') this.hasServedClient = true;
       else if (it.event === 'adminClient') this.adminClient = new Map(it.properties);
+      else if (it.event === 'clientEvent') this.onClientEvent(it);
       else if (!showsLog) printNote(`odradek: ${it.text}`);
     });
     this.ended = new Promise((resolve) => {
@@ -61,8 +66,16 @@ export class TemporaryBroker {
   /** Resolves when the broker accepts clients. */
   async ready(): Promise<Announcement> {
     const announcement = await announcementOf(this.child);
+    this.startupWarnings = announcement?.warnings ?? [];
     if (announcement !== null) return announcement;
     throw startupError(this.options, await this.ended, this.log);
+  }
+
+  /** Returns `log` without the warnings of the announcement, which the user has already seen. */
+  logWithoutStartupWarnings(): string {
+    const fields = this.startupWarnings.map((it) => `"msg":${JSON.stringify(it)}`);
+    const lines = this.log.trimEnd().split('\n');
+    return lines.filter((line) => !fields.some((it) => line.includes(it))).join('\n');
   }
 
   async stop(): Promise<void> {

@@ -2,6 +2,7 @@
 import { UserError } from '../../base/user-error.ts';
 import { type Explanation, explanation } from '../../broker/core/why/explanation.ts';
 import { currentFindings } from '../../broker/core/why/findings.ts';
+import type { ClusterFacts } from '../../broker/core/why/node-facts.ts';
 import { explainAll, explanationsAbout } from '../../broker/core/why/subjects.ts';
 import { type UnaskedBroker, unaskedBroker } from '../../broker/core/why/why-broker.ts';
 import { Admin } from '../../client/admin/admin.ts';
@@ -45,7 +46,7 @@ const ADMIN_TIMEOUT_MS = 20_000;
 export async function askBrokers(
   name: string | undefined,
   options: ConnectionOptions,
-  findingsOf: (all: readonly Explanation[]) => Explanation[] = currentFindings,
+  findingsOf: (all: readonly Explanation[], facts: ClusterFacts) => Explanation[] = currentFindings,
 ): Promise<WhyAnswer> {
   const settings = { ...clientOptions(options, process.env), clientId: DIAGNOSTICS_CLIENT_ID };
   const client = new Client(settings);
@@ -64,7 +65,7 @@ export async function askBrokers(
       throw new UserError([...unasked, ...advice].join('\n'));
     }
     const all = explainAll({ ...(await withUnreadRecords(client, facts)), ...quorum });
-    const found = name === undefined ? findingsOf(all) : explanationsAbout(all, name);
+    const found = name === undefined ? findingsOf(all, facts) : explanationsAbout(all, name);
     const explanations = found.slice(0, EXPLANATIONS_MAX);
     return { explanations, omittedCount: found.length - explanations.length, unasked };
   } finally {

@@ -1,7 +1,11 @@
 /** Implements `odradek why`: asks the brokers, directly or through admin servers, and prints the explanations. */
 import { UserError } from '../../base/user-error.ts';
 import type { Explanation, Reason } from '../../broker/core/why/explanation.ts';
-import { failureFindings, withoutRepeats } from '../../broker/core/why/findings.ts';
+import {
+  failureFindings,
+  withoutRepeats,
+  withoutTeardown,
+} from '../../broker/core/why/findings.ts';
 import { formatCount } from '../../broker/core/why/formatting.ts';
 import { UnavailableError } from '../../client/kafka-error.ts';
 import { askForServices, type BrokerServices, chooseUrl } from '../broker-services.ts';
@@ -51,7 +55,15 @@ export async function findStuck(
 ): Promise<string[]> {
   const isWanted = ({ cause }: Reason): boolean =>
     !omitsAudit || (cause !== 'auditLoss' && cause !== 'auditRisk');
-  const explanations = (await askBrokers(undefined, options, failureFindings)).explanations
+  const answer = await askBrokers(undefined, options, (all, { nodes }) =>
+    failureFindings(
+      withoutTeardown(
+        all,
+        nodes.flatMap(({ groups }) => groups),
+      ),
+    ),
+  );
+  const explanations = answer.explanations
     .map((it) => ({ ...it, reasons: it.reasons.filter(isWanted) }))
     .filter(({ reasons }) => reasons.length > 0);
   return [...new Set(linesOf(withoutRepeats(explanations), undefined, {}))];

@@ -39,6 +39,8 @@ type Trait =
   | 'discardsOpenBatch'
   /** During a rebalance, it fails a commit without sending it, and keeps fetching without its handler. */
   | 'failsCommitsLocally'
+  /** It retries a Metadata request on the same connection, and all its producers and consumers have their own. */
+  | 'keepsConnection'
   /** It keeps its positions in a rebalance, even with an eager assignor. */
   | 'keepsPositions';
 
@@ -119,7 +121,7 @@ const CLIENTS: Readonly<Record<ClientLibrary, Row>> = {
     pattern: /^kafkajs$/,
     isUnnamed: (version) => version === KAFKAJS_HANDSHAKE,
     signature: KAFKAJS,
-    traits: ['gainsFromEarlyResponses'],
+    traits: ['gainsFromEarlyResponses', 'keepsConnection'],
     terms: {
       earliest: 'fromBeginning: true',
       allAcks: 'acks: -1',

@@ -8,6 +8,7 @@ import { createInterface } from 'node:readline';
 import { UserError } from '../../base/user-error.ts';
 import type { KafkaConfig } from '../../broker/core/config/kafka-config.ts';
 import { StoppedAtStartError } from '../../broker/runtime/broker-process.ts';
+import { hasClientEventSubscriber } from '../../broker/runtime/client-event-channel.ts';
 import { withoutLink } from '../../platform/files/symbolic-links.ts';
 import type { ChildProcess } from '../../platform/process/child-process.ts';
 import { exitText } from '../../platform/process/exit-text.ts';
@@ -195,6 +196,7 @@ function spawnMember(
     options: {
       logLevel,
       startupLogLevel,
+      reportsClientEvents: hasClientEventSubscriber(),
       record: record === undefined ? undefined : withoutLink(`${record}.${nodeId}`),
       override: [...properties].map(([key, value]) => `${key}=${value}`),
     },

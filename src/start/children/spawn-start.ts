@@ -4,6 +4,7 @@
  */
 
 import type { OptionValues } from 'commander';
+import type { PublishedEvent } from '../../broker/runtime/client-event-channel.ts';
 import {
   type ChildProcess,
   type StdioOptions,
@@ -18,6 +19,8 @@ const OPTIONS_VARIABLE = 'ODRADEK_INHERITED_OPTIONS';
 export type ChildEvent =
   /** An application's client has sent its first request. */
   | { readonly event: 'client' }
+  /** With the option `reportsClientEvents`: something that a hint after the command may need. */
+  | ({ readonly event: 'clientEvent' } & PublishedEvent)
   /** How `odradek run` itself connects to a Compose stack. The properties have a password, so the announcement omits them. */
   | { readonly event: 'adminClient'; readonly properties: readonly [string, string][] }
   /** A broker of a local cluster has exited, and the others keep running. */

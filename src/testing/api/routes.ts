@@ -79,6 +79,7 @@ export const ROUTES = {
   'DELETE /testing/requests': {} as Action,
   'GET /testing/report': { field: 'report' } as Json<{ report: string }>,
 
+  'GET /testing/hints': { field: 'items' } as List<string, { name: string }>,
   'GET /testing/audit': { field: 'losses' } as Json<AuditReport, { accept: string }>,
   'DELETE /testing/audit': {} as Action,
   'POST /testing/chaos': {} as Action<never, ChaosBody>,

@@ -82,6 +82,9 @@ export function newTestTarget(
     findConnect: () => services.connect,
     snapshot: () => services.withoutConnect(() => keepProcessAlive(controls.snapshot())),
     restore: (snapshot) =>
-      services.withoutConnect(() => keepProcessAlive(controls.restore(snapshot))),
+      services.withoutConnect(async () => {
+        await keepProcessAlive(controls.restore(snapshot));
+        controls.faults.hints.reset();
+      }),
   };
 }

@@ -2,6 +2,8 @@
 
 import type { KafkaConfig } from '../../broker/core/config/kafka-config.ts';
 import { usesTieredStorage } from '../../broker/core/config/tiered-storage-config.ts';
+import type { ClientEventListener } from '../../broker/core/hints/client-events.ts';
+import { Hints } from '../../broker/core/hints/hints.ts';
 import type { FaultPort } from '../../broker/server/fault-port.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';
 import { checkOptions, type OptionTypes } from '../../start/option-validation.ts';
@@ -47,6 +49,8 @@ export class TestFaults implements Faults {
   readonly triggers: Triggers = new Triggers(this.events);
   private readonly eventFaults: EventFaults;
   readonly audit: TestAudit = new TestAudit();
+  /** The likely causes of a failure, for the report. */
+  readonly hints: Hints = new Hints();
   private readonly isInMemory: boolean;
   readonly sent: RequestLog;
   private readonly timeoutMs: number;
@@ -84,9 +88,17 @@ export class TestFaults implements Faults {
   }
 
   /** Returns the hooks for the requests and the object store of a node with this config. */
-  portsOf(config: KafkaConfig): { newFaultPort(): FaultPort; storeFaults: TierFaultInjector } {
+  portsOf(config: KafkaConfig): {
+    newFaultPort(): FaultPort;
+    storeFaults: TierFaultInjector;
+    onClientEvent: ClientEventListener;
+  } {
     this.hasTier ||= usesTieredStorage(config);
-    return { newFaultPort: () => this.newPort(config.nodeId), storeFaults: this.tier };
+    return {
+      newFaultPort: () => this.newPort(config.nodeId),
+      storeFaults: this.tier,
+      onClientEvent: (event) => this.hints.add(event),
+    };
   }
 
   /** Adds a fault and returns its handle. `checkServing` throws when no broker is running that the fault could hit. */
@@ -228,6 +240,7 @@ export class TestFaults implements Faults {
 
   clearRequests(): void {
     this.sent.clear();
+    this.hints.clearFindings();
   }
 
   /**

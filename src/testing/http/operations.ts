@@ -111,6 +111,13 @@ const FAULTS = {
     summary: 'Get the text for a failed test: recent client requests, and pending ones',
     returns: ref('Report'),
   },
+  'GET /testing/hints': {
+    id: 'getHints',
+    summary:
+      "Get the report's possible causes, for the topics and groups whose name contains a text",
+    query: { name: TEXT },
+    returns: ref('Hints'),
+  },
   'GET /testing/positions': {
     id: 'getPositions',
     summary: 'Get the partitions in which the members of a group have no position yet',

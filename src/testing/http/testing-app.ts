@@ -14,7 +14,7 @@ import { clientOptionsOf } from '../../services/client-listener.ts';
 import { otherBrokersOf, routesOfConsole } from '../../start/admin.ts';
 import { CLIENT_ID } from '../client-id.ts';
 import type { TestTarget } from '../control/test-target.ts';
-import { reportOf } from '../faults/failure-report.ts';
+import { hintLines, reportOf } from '../faults/failure-report.ts';
 import { type GroupInspector, localGroupInspector } from '../groups/group-inspector.ts';
 import { addAuditRoutes } from './audit-routes.ts';
 import { addBrokerRoutes } from './broker-routes.ts';
@@ -64,7 +64,10 @@ function addRoutes(
   const insight = localGroupInspector(target.running, faults.positions);
   app.get(OPEN_API_PATH, () => openApi());
   app.get('/testing/report', () => ({
-    report: reportOf(faults.sent.listReported(), target.running()),
+    report: reportOf(faults.sent.listReported(), target.running(), hintLines(faults.hints)),
+  }));
+  app.get<Url>('/testing/hints', ({ query }) => ({
+    items: hintLines(faults.hints, stringParam('name', query['name'])),
   }));
   addPositionRoutes(app, insight);
   addFaultRoutes(app, faults);

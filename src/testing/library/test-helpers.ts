@@ -5,7 +5,7 @@ import type { AuditAccess } from '../audit/audit-access.ts';
 import type { ConnectAccess } from '../connect/connect-types.ts';
 import { testConnector } from '../connect/test-connector.ts';
 import type { TestTarget } from '../control/test-target.ts';
-import { reportOf } from '../faults/failure-report.ts';
+import { hintLines, reportOf } from '../faults/failure-report.ts';
 import type { Faults, RequestFilter, SentRequest } from '../faults/types.ts';
 import { localGroupInspector } from '../groups/group-inspector.ts';
 import { topicAccess } from '../topics/topic-access.ts';
@@ -57,7 +57,7 @@ export function testHelpers<Values extends TopicValues>(
     ...faults.audit.access(clock),
     faults: faults.whileServing(target.serving),
     requests: (filter) => faults.requests(filter),
-    report: () => reportOf(faults.sent.listReported(), target.running()),
+    report: () => reportOf(faults.sent.listReported(), target.running(), hintLines(faults.hints)),
     connector: (name) => testConnector(connect, name, timeoutMs),
     time,
     snapshot,

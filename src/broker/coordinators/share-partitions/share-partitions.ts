@@ -59,6 +59,10 @@ export type SharePartitionFollowUp =
 
 const DONE: AcknowledgeOutcome = { errorCode: ErrorCode.NONE, errorMessage: null };
 
+type StartWatch = {
+  onShareStart(group: string, partition: Partition, offset: number): void;
+} | null;
+
 export class SharePartitions implements Coordinator, DeadLetterOwner {
   readonly sessions: ShareSessions;
   readonly waiting: ShareFetchPurgatory;
@@ -66,6 +70,7 @@ export class SharePartitions implements Coordinator, DeadLetterOwner {
   private readonly node: NodeView;
   private readonly shareState: ShareStateClient;
   private readonly searches: OffsetSearches;
+  private readonly startWatch: StartWatch;
   private readonly tickets: TicketOpener<SharePartitionFollowUp>;
   private readonly answers: ResponseQueue;
   private readonly byKey: Map<string, SharePartitionEntry>;
@@ -74,7 +79,7 @@ export class SharePartitions implements Coordinator, DeadLetterOwner {
   private readonly settingsByGroup: Map<string, ShareGroupSettings>;
 
   constructor(
-    node: DeadLetterHost & { readonly searches: OffsetSearches },
+    node: DeadLetterHost & { readonly searches: OffsetSearches; readonly clientWatch?: StartWatch },
     shareState: ShareStateClient,
     tickets: TicketOpener<SharePartitionFollowUp>,
     answers: ResponseQueue,
@@ -85,6 +90,7 @@ export class SharePartitions implements Coordinator, DeadLetterOwner {
     this.node = node;
     this.shareState = shareState;
     this.searches = node.searches;
+    this.startWatch = node.clientWatch ?? null;
     this.tickets = tickets;
     this.answers = answers;
     this.byKey = new Map();
@@ -322,6 +328,8 @@ export class SharePartitions implements Coordinator, DeadLetterOwner {
     if (isNew && settings.begins !== 'earliest' && entry.state !== null && this.isCurrent(entry)) {
       entry.isStoringStart = true;
       this.write(entry, entry.writeCall([]), null, NO_TICKET);
+      if (settings.begins === 'latest')
+        this.startWatch?.onShareStart(entry.groupId, entry.partition, entry.state.startOffset);
     } else if (log !== null && this.isCurrent(entry)) {
       const offset = entry.findTruncation(log, result);
       if (offset !== null) this.rewind(entry, log, offset);

@@ -39,6 +39,8 @@ export type MemberStatus = {
   readonly sessionEndsInMs: number | null;
   /** True if the member's client has closed all its connections to the coordinator. Older brokers omit it. */
   readonly hasDisconnected?: boolean;
+  /** The time since then. Present only if `hasDisconnected` is true. */
+  readonly disconnectedMs?: number;
   /** The member's `group.instance.id`, or null for a dynamic member. */
   readonly instanceId: string | null;
   /** True if the rebalance cannot complete until this member responds or its session expires. */
@@ -50,7 +52,10 @@ export type MemberStatus = {
   readonly assignment: readonly TopicPartitions[];
 };
 
-export type MemberSession = Pick<MemberStatus, 'silentMs' | 'sessionEndsInMs' | 'hasDisconnected'>;
+export type MemberSession = Pick<
+  MemberStatus,
+  'silentMs' | 'sessionEndsInMs' | 'hasDisconnected' | 'disconnectedMs'
+>;
 
 export type GroupStatus = {
   readonly groupId: string;
@@ -202,7 +207,7 @@ function classicSession(
   const isWaiting = member.awaitedJoin !== null || member.awaitedSyncTicket !== null;
   const sessionEndsInMs = isWaiting ? null : timeLeft(context, member.session);
   return {
-    hasDisconnected: context.soft.connections.disconnectedOf(groupId).has(memberId),
+    ...connectionOf(context, groupId, memberId),
     sessionEndsInMs,
     silentMs: sessionEndsInMs === null ? null : Math.max(0, sessionTimeoutMs - sessionEndsInMs),
   };
@@ -307,8 +312,19 @@ function memberOf(
 ): MemberIdentity & MemberSession {
   const sessionEndsInMs = timeLeft(context, timerOf(context, groupId, memberId, `${kind}Session`));
   const silentMs = sessionEndsInMs === null ? null : Math.max(0, ownTimeoutMs - sessionEndsInMs);
-  const hasDisconnected = context.soft.connections.disconnectedOf(groupId).has(memberId);
-  return { memberId, clientId, clientHost, silentMs, sessionEndsInMs, hasDisconnected };
+  const connection = connectionOf(context, groupId, memberId);
+  return { memberId, clientId, clientHost, silentMs, sessionEndsInMs, ...connection };
+}
+
+function connectionOf(
+  { soft, nowMs }: GroupLookupContext,
+  groupId: string,
+  memberId: string,
+): Pick<MemberStatus, 'hasDisconnected' | 'disconnectedMs'> {
+  const atMs = soft.connections.disconnectedOf(groupId).get(memberId);
+  return atMs === undefined
+    ? { hasDisconnected: false }
+    : { hasDisconnected: true, disconnectedMs: nowMs - atMs };
 }
 
 function timerOf(

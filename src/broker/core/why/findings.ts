@@ -1,6 +1,7 @@
 /** Reduces explanations to findings: what is wrong now, with each problem stated once. */
 
 import { isBookkeeping } from '../../../protocol/client-kind.ts';
+import type { GroupStatus } from '../group/group-status.ts';
 import type { Cause, Explanation, Reason } from './explanation.ts';
 import { STALL_THRESHOLD_MS } from './stalled-consumer-reasons.ts';
 
@@ -8,6 +9,10 @@ import { STALL_THRESHOLD_MS } from './stalled-consumer-reasons.ts';
 const CURRENT_MS = 60_000;
 /** The causes that describe the same consumer, once as a group's member and once as a client. */
 const CONSUMER_CAUSES: readonly Cause[] = ['notAskedFor', 'memberSilent', 'stuckRecord'];
+
+const MEMBERSHIP_CAUSES: readonly Cause[] = ['noMembers', 'rebalance', 'memberSilent'];
+/** Members that disconnect within this time of each other have ended together. */
+const TEARDOWN_MS = 2000;
 
 /** Returns the explanations that have a current reason, without repetitions. */
 export function currentFindings(all: readonly Explanation[]): Explanation[] {
@@ -25,6 +30,33 @@ export function failureFindings(all: readonly Explanation[]): Explanation[] {
     return kind === 'group' && about.length > 0 && about.every(isBookkeeping);
   };
   return recentFindings(all.filter((it) => !isService(it)));
+}
+
+/**
+ * Removes what a suite's teardown leaves behind: a group without members, and members that have disconnected without leaving
+ * when no other member was waiting for them.
+ */
+export function withoutTeardown(
+  all: readonly Explanation[],
+  groups: readonly GroupStatus[],
+): Explanation[] {
+  const finished = new Set(groups.filter(hasFinished).map(({ groupId }) => groupId));
+  return all.flatMap((it) =>
+    it.kind === 'group' && finished.has(it.name)
+      ? filterReasons(it, ({ cause }) => !MEMBERSHIP_CAUSES.includes(cause))
+      : [it],
+  );
+}
+
+function hasFinished({ members, state, stateMs, gatheringEndsInMs }: GroupStatus): boolean {
+  if (members.length === 0) return true;
+  const times = members.flatMap(({ disconnectedMs }) => disconnectedMs ?? []);
+  if (times.length < members.length || gatheringEndsInMs !== null) return false;
+  const firstMs = times.reduce((a, b) => Math.max(a, b));
+  // A member that has waited for the rebalance may have left the group since.
+  const hasBlocked = state === 'PreparingRebalance' && stateMs !== null && stateMs < firstMs;
+  if (hasBlocked && stateMs >= TEARDOWN_MS) return false;
+  return times.every((it) => firstMs - it < TEARDOWN_MS);
 }
 
 function recentFindings(all: readonly Explanation[]): Explanation[] {

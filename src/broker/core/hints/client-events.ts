@@ -1,0 +1,115 @@
+/**
+ * What a broker reports about its clients, so that `Hints` can explain the result of a test. Events are plain JSON, because
+ * they cross process boundaries. A broker reports only changes, and nothing for a steady stream of records.
+ */
+import type { ErrorCode } from '../../../protocol/error-codes.ts';
+import type { ClientLibrary } from '../../../protocol/libraries/known-clients.ts';
+
+export type Sender = {
+  readonly clientId: string;
+  /** Identifies the connection within the cluster. */
+  readonly connection: string;
+  readonly library: ClientLibrary | null;
+};
+
+export type PartitionOffset = {
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: number;
+};
+
+export type ErrorEvent = Sender & {
+  readonly kind: 'error';
+  readonly apiKey: number;
+  readonly errorCode: ErrorCode;
+  readonly topic: string | null;
+  readonly group: string | null;
+  readonly message: string | null;
+  /** Whether a retry would use the same connection, so that a success on another one belongs to another client. */
+  readonly isRetriedHere: boolean;
+};
+
+export type SuccessEvent = Sender & {
+  readonly kind: 'success';
+  readonly apiKey: number;
+  readonly topics: readonly string[];
+  readonly group: string | null;
+};
+
+export type AutoCreatedEvent = Sender & {
+  /** A Metadata response had topics that its request has created. Apache Kafka returns an error for them. */
+  readonly kind: 'autoCreated';
+  readonly topics: readonly string[];
+  readonly apiVersion: number;
+};
+
+export type CoordinatorEvent = Sender & {
+  /** A FindCoordinator request has waited for the creation of the offsets topic. Apache Kafka returns an error instead. */
+  readonly kind: 'coordinatorCreated';
+  readonly group: string;
+};
+
+export type LateMemberEvent = Sender & {
+  /** A member has joined a new group after its first rebalance, but within Apache Kafka's initial delay. */
+  readonly kind: 'lateMember';
+  readonly group: string;
+  readonly afterMs: number;
+  /** The config of the delay. */
+  readonly config: string;
+};
+
+export type OffsetsEvent = Sender & {
+  /**
+   * `written`: the end offsets before a connection's first Produce request for these partitions. `listedEnd`: the result of
+   * asking for the latest offsets. `fetched`: a connection's first fetch offsets, and those to which it has gone back.
+   */
+  readonly kind: 'written' | 'listedEnd' | 'fetched';
+  readonly offsets: readonly PartitionOffset[];
+};
+
+/** An OffsetFetch response. An offset of -1 means that the group has committed none. */
+export type CommittedEvent = Omit<OffsetsEvent, 'kind'> & {
+  readonly kind: 'committed';
+  readonly group: string;
+  /** Whether the request has named no topics. */
+  readonly isOfAllTopics: boolean;
+};
+
+/** A share group has begun at the end of a partition. The broker chooses that position, and not a client. */
+export type ShareStartEvent = PartitionOffset & {
+  readonly kind: 'shareStart';
+  readonly group: string;
+};
+
+export type JoinEvent = Sender & {
+  readonly kind: 'join';
+  readonly group: string;
+  readonly topics: readonly string[];
+};
+
+export type ClientEvent =
+  | ErrorEvent
+  | SuccessEvent
+  | AutoCreatedEvent
+  | CoordinatorEvent
+  | LateMemberEvent
+  | OffsetsEvent
+  | CommittedEvent
+  | ShareStartEvent
+  | JoinEvent
+  /** A client has asked to create or to delete topics. */
+  | { readonly kind: 'createTopics' | 'deleteTopics'; readonly topics: readonly string[] }
+  /** A connection that has received an error has closed. */
+  | { readonly kind: 'closed'; readonly connection: string };
+
+export type ClientEventListener = (event: ClientEvent) => void;
+
+/** The number of entries that each table of the hints keeps. The least recently used are evicted. */
+export const ENTRIES_MAX = 10_000;
+
+/** Apache Kafka's default for `group.initial.rebalance.delay.ms`, also for streams groups. */
+export const KAFKA_INITIAL_DELAY_MS = 3000;
+
+export function keyOf(...parts: readonly (string | number)[]): string {
+  return JSON.stringify(parts);
+}

@@ -1,0 +1,122 @@
+/**
+ * Finds the clients whose last response was an error. A client has several connections, and may share its id with other
+ * clients, so an error is kept for each connection until a later success shows that its client has continued.
+ */
+import { RecentItems } from '../../../base/collections/recent-items.ts';
+import { ApiKey } from '../../../protocol/api-keys.ts';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { ENTRIES_MAX, type ErrorEvent, type SuccessEvent } from './client-events.ts';
+
+const ERRORS_MAX = 200;
+
+/** The errors after which libraries rejoin, look up a broker again, or have what they asked for. */
+const HANDLED_ERRORS: ReadonlySet<ErrorCode> = new Set([
+  ErrorCode.TOPIC_ALREADY_EXISTS,
+  ErrorCode.ELECTION_NOT_NEEDED,
+  ErrorCode.NO_REASSIGNMENT_IN_PROGRESS,
+  ErrorCode.MEMBER_ID_REQUIRED,
+  ErrorCode.REBALANCE_IN_PROGRESS,
+  ErrorCode.UNKNOWN_MEMBER_ID,
+  ErrorCode.ILLEGAL_GENERATION,
+  ErrorCode.STALE_MEMBER_EPOCH,
+  ErrorCode.FENCED_MEMBER_EPOCH,
+  ErrorCode.UNSTABLE_OFFSET_COMMIT,
+  ErrorCode.CONCURRENT_TRANSACTIONS,
+  ErrorCode.NOT_COORDINATOR,
+  ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
+  ErrorCode.NOT_CONTROLLER,
+  ErrorCode.NOT_LEADER_OR_FOLLOWER,
+  ErrorCode.REPLICA_NOT_AVAILABLE,
+  ErrorCode.OFFSET_NOT_AVAILABLE,
+  ErrorCode.FENCED_LEADER_EPOCH,
+  ErrorCode.UNKNOWN_LEADER_EPOCH,
+  ErrorCode.UNKNOWN_TOPIC_ID,
+  ErrorCode.INCONSISTENT_TOPIC_ID,
+  ErrorCode.FETCH_SESSION_ID_NOT_FOUND,
+  ErrorCode.FETCH_SESSION_TOPIC_ID_ERROR,
+  ErrorCode.INVALID_FETCH_SESSION_EPOCH,
+  ErrorCode.SHARE_SESSION_NOT_FOUND,
+  ErrorCode.INVALID_SHARE_SESSION_EPOCH,
+  ErrorCode.REBOOTSTRAP_REQUIRED,
+  // Libraries move to the next leader, and in a test the cause is usually an injected disk fault.
+  ErrorCode.KAFKA_STORAGE_ERROR,
+]);
+
+/** The APIs whose outcome no library shows to the application. */
+const IGNORED_APIS: ReadonlySet<number> = new Set([
+  ApiKey.ApiVersions,
+  ApiKey.LeaveGroup,
+  ApiKey.GetTelemetrySubscriptions,
+  ApiKey.PushTelemetry,
+]);
+
+/** The APIs that a library keeps sending by itself. Their success does not show that the application has continued. */
+const BACKGROUND_APIS: ReadonlySet<number> = new Set([
+  ApiKey.SaslHandshake,
+  ApiKey.SaslAuthenticate,
+  ApiKey.Metadata,
+  ApiKey.FindCoordinator,
+  ApiKey.Fetch,
+  ApiKey.ShareFetch,
+  ApiKey.Heartbeat,
+  ApiKey.ConsumerGroupHeartbeat,
+  ApiKey.ShareGroupHeartbeat,
+  ApiKey.StreamsGroupHeartbeat,
+]);
+
+export function isIgnoredApi(apiKey: number): boolean {
+  return IGNORED_APIS.has(apiKey);
+}
+
+export function isHandledError(errorCode: ErrorCode): boolean {
+  return HANDLED_ERRORS.has(errorCode);
+}
+
+type LastError = { readonly error: ErrorEvent; isOpen: boolean };
+
+export class LastErrors {
+  private readonly byConnection: RecentItems<LastError> = new RecentItems(ERRORS_MAX);
+  private readonly deletedTopics: RecentItems<true> = new RecentItems(ENTRIES_MAX);
+
+  onError(error: ErrorEvent): void {
+    // A teardown deletes topics while their clients still run, and then waits until the topics are gone.
+    const isExpected =
+      error.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION &&
+      this.deletedTopics.find(error.topic ?? '') === true;
+    if (!isExpected) this.byConnection.put(error.connection, { error, isOpen: true });
+  }
+
+  onSuccess(success: SuccessEvent): void {
+    for (const last of [...this.byConnection.values()]) {
+      if (hasContinued(last, success)) this.byConnection.delete(last.error.connection);
+    }
+  }
+
+  onClosed(connection: string): void {
+    const last = this.byConnection.find(connection);
+    if (last !== undefined) last.isOpen = false;
+  }
+
+  onDeleteTopics(topics: readonly string[]): void {
+    for (const topic of topics) this.deletedTopics.put(topic, true);
+  }
+
+  /** Returns the errors, oldest first. */
+  list(): ErrorEvent[] {
+    return Array.from(this.byConnection.values(), ({ error }) => error);
+  }
+}
+
+function hasContinued({ error, isOpen }: LastError, success: SuccessEvent): boolean {
+  if (success.clientId !== error.clientId) return false;
+  const isSameTopic = error.topic !== null && success.topics.includes(error.topic);
+  // The application has asked whether the topic exists.
+  if (isSameTopic && success.apiKey === ApiKey.CreateTopics) return true;
+  const isSameConnection = success.connection === error.connection;
+  if (error.isRetriedHere && !isSameConnection) return false;
+  const isSameSubject = error.topic === null ? success.group === error.group : isSameTopic;
+  if (success.apiKey === error.apiKey && isSameSubject) return true;
+  if (success.apiKey === error.apiKey && isSameConnection && error.apiKey !== ApiKey.Metadata)
+    return true;
+  return !BACKGROUND_APIS.has(success.apiKey) && (isOpen || isSameConnection);
+}

@@ -1,0 +1,333 @@
+/**
+ * Turns a broker's requests and responses into the events from which `core/hints` explains the result of a test. It only
+ * observes. A Produce or Fetch request costs one lookup for each partition, and yields an event only the first time.
+ */
+import type { Api } from '../../../protocol/api.ts';
+import { ApiKey, responseHeaderVersion } from '../../../protocol/api-keys.ts';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+import type { ConsumerGroupHeartbeatRequest } from '../../../protocol/generated/consumer-group-heartbeat.ts';
+import { createPartitions } from '../../../protocol/generated/create-partitions.ts';
+import {
+  type CreateTopicsRequest,
+  createTopics,
+} from '../../../protocol/generated/create-topics.ts';
+import {
+  type DeleteTopicsRequest,
+  deleteTopics,
+} from '../../../protocol/generated/delete-topics.ts';
+import type { FetchRequest } from '../../../protocol/generated/fetch.ts';
+import type {
+  FindCoordinatorRequest,
+  FindCoordinatorResponse,
+} from '../../../protocol/generated/find-coordinator.ts';
+import { readResponseHeader } from '../../../protocol/generated/headers.ts';
+import type {
+  JoinGroupRequest,
+  JoinGroupResponse,
+} from '../../../protocol/generated/join-group.ts';
+import type {
+  ListOffsetsRequest,
+  ListOffsetsResponse,
+} from '../../../protocol/generated/list-offsets.ts';
+import type { MetadataRequest, MetadataResponse } from '../../../protocol/generated/metadata.ts';
+import type {
+  OffsetFetchRequest,
+  OffsetFetchResponse,
+} from '../../../protocol/generated/offset-fetch.ts';
+import type { ProduceRequest } from '../../../protocol/generated/produce.ts';
+import type { StreamsGroupHeartbeatRequest } from '../../../protocol/generated/streams-group-heartbeat.ts';
+import { LATEST_TIMESTAMP } from '../../../protocol/list-offsets-timestamps.ts';
+import { ProtocolError } from '../../../protocol/protocol-error.ts';
+import { WireReader } from '../../../protocol/wire-reader.ts';
+import type { ReplySlot } from '../../connections/connection.ts';
+import type { RequestContext } from '../../connections/request-context.ts';
+import type { GroupHost } from '../../coordinators/groups/group-host.ts';
+import { readSubscribedTopics } from '../../core/group/subscription.ts';
+import {
+  type ClientEventListener,
+  keyOf,
+  type PartitionOffset,
+} from '../../core/hints/client-events.ts';
+import type { NodeView } from '../../node/node-view.ts';
+import type { Partition } from '../../replication/partition.ts';
+import type { PartitionTable } from '../../replication/partition-table.ts';
+import { GroupStarts } from './group-starts.ts';
+import { Outcomes } from './outcomes.ts';
+import { WatchedConnection } from './watched-connection.ts';
+
+type WatchPorts = NodeView & { readonly partitions: PartitionTable; readonly groups: GroupHost };
+
+const GROUP_KEY_TYPE = 0;
+/** The forwarded APIs whose responses are decoded. */
+const TOPIC_APIS: readonly Pick<Api<object, never>, 'key' | 'read'>[] = [
+  createTopics,
+  deleteTopics,
+  createPartitions,
+];
+
+export class ClientWatch {
+  private readonly broker: WatchPorts;
+  private readonly emit: ClientEventListener;
+  private readonly connections: Map<number, WatchedConnection> = new Map();
+  private readonly outcomes: Outcomes;
+  private readonly groupStarts: GroupStarts;
+
+  constructor(broker: WatchPorts, emit: ClientEventListener) {
+    this.broker = broker;
+    this.emit = emit;
+    this.outcomes = new Outcomes(broker, emit);
+    this.groupStarts = new GroupStarts(broker);
+  }
+
+  onRequest(context: RequestContext, request: object): void {
+    const { apiKey, requester } = context;
+    if (requester.isController) return;
+    let from = this.connections.get(requester.connectionId);
+    if (from === undefined) {
+      from = new WatchedConnection(this.broker.nodeId, context, request);
+      this.connections.set(requester.connectionId, from);
+    } else if (apiKey === ApiKey.ApiVersions) from.identify(context, request);
+    from.group = null;
+    from.onResponse = null;
+    if (apiKey === ApiKey.Produce) this.onProduce(from, request as ProduceRequest);
+    else if (apiKey === ApiKey.CreateTopics) this.onCreateTopics(request as CreateTopicsRequest);
+    else if (apiKey === ApiKey.DeleteTopics) this.onDeleteTopics(request as DeleteTopicsRequest);
+    else if (from.isApplication) this.onApplicationRequest(from, context, request);
+  }
+
+  /** Notes that fault injection has changed a response, so that its errors are not the application's. */
+  onFault({ connectionId, ticket }: ReplySlot): void {
+    const from = this.connections.get(connectionId);
+    if (from !== undefined) from.faultyTicket = ticket;
+  }
+
+  onResponse(slot: ReplySlot, response: object, hasErrors: boolean): void {
+    const from = this.connections.get(slot.connectionId);
+    if (from === undefined || !from.isApplication) return;
+    from.onResponse?.(response as never);
+    from.onResponse = null;
+    // Responses to Produce requests overlap, so a fault may have changed a later one since.
+    if (!hasErrors || slot.ticket > from.faultyTicket)
+      this.outcomes.onResponse(from, slot.apiKey, response, hasErrors);
+  }
+
+  onForwardedResponse(slot: ReplySlot, frame: Buffer): void {
+    const { apiKey, apiVersion } = slot;
+    const api = TOPIC_APIS.find(({ key }) => key === apiKey);
+    if (api === undefined) return;
+    try {
+      const reader = new WireReader(frame);
+      readResponseHeader(reader, responseHeaderVersion(apiKey, apiVersion));
+      this.onResponse(slot, api.read(reader, apiVersion), true);
+    } catch (error) {
+      // The client gets the controller's bytes as they are.
+      if (!(error instanceof ProtocolError)) throw error;
+    }
+  }
+
+  onShareStart(group: string, { topic, partitionIndex }: Partition, offset: number): void {
+    this.emit({ kind: 'shareStart', group, topic, partition: partitionIndex, offset });
+  }
+
+  onConnectionClosed(connectionId: number): void {
+    const from = this.connections.get(connectionId);
+    this.connections.delete(connectionId);
+    if (from?.hasHadError) this.emit({ kind: 'closed', connection: from.sender.connection });
+  }
+
+  private onApplicationRequest(
+    from: WatchedConnection,
+    context: RequestContext,
+    request: object,
+  ): void {
+    if (context.apiKey === ApiKey.Fetch) {
+      this.onFetch(from, request as FetchRequest);
+      return;
+    }
+    from.group = (request as { groupId?: string }).groupId || null;
+    switch (context.apiKey) {
+      case ApiKey.Metadata:
+        this.onMetadata(from, context.apiVersion, request as MetadataRequest);
+        return;
+      case ApiKey.FindCoordinator:
+        this.onFindCoordinator(from, request as FindCoordinatorRequest);
+        return;
+      case ApiKey.JoinGroup:
+        from.identify(context, request);
+        this.onJoinGroup(from, request as JoinGroupRequest);
+        return;
+      case ApiKey.ConsumerGroupHeartbeat:
+        this.onConsumerHeartbeat(from, request as ConsumerGroupHeartbeatRequest);
+        return;
+      case ApiKey.StreamsGroupHeartbeat:
+        this.onStreamsHeartbeat(from, request as StreamsGroupHeartbeatRequest);
+        return;
+      case ApiKey.OffsetFetch:
+        this.onOffsetFetch(from, request as OffsetFetchRequest);
+        return;
+      case ApiKey.ListOffsets:
+        this.onListOffsets(from, request as ListOffsetsRequest);
+        return;
+      default:
+        return;
+    }
+  }
+
+  private onProduce(from: WatchedConnection, { topicData }: ProduceRequest): void {
+    let offsets: PartitionOffset[] | undefined;
+    for (const { name, topicId, partitionData } of topicData) {
+      for (const { index } of partitionData) {
+        const it = this.findPartition(name, topicId, index);
+        if (it?.log == null || it.leaderId !== this.broker.nodeId || from.written.has(it)) continue;
+        from.written.add(it);
+        offsets ??= [];
+        offsets.push({ topic: it.topic, partition: index, offset: it.log.logEndOffset });
+      }
+    }
+    if (offsets !== undefined) this.emit({ kind: 'written', ...from.sender, offsets });
+  }
+
+  private onFetch(from: WatchedConnection, { topics }: FetchRequest): void {
+    let offsets: PartitionOffset[] | undefined;
+    for (const { topic, topicId, partitions } of topics) {
+      for (const { partition, fetchOffset: offset } of partitions) {
+        const it = this.findPartition(topic, topicId, partition);
+        if (it === undefined || offset >= (from.fetched.get(it) ?? Infinity)) continue;
+        from.fetched.set(it, offset);
+        offsets ??= [];
+        offsets.push({ topic: it.topic, partition, offset });
+      }
+    }
+    if (offsets !== undefined) this.emit({ kind: 'fetched', ...from.sender, offsets });
+  }
+
+  private onCreateTopics({ topics, validateOnly }: CreateTopicsRequest): void {
+    if (!validateOnly) this.emit({ kind: 'createTopics', topics: topics.map(({ name }) => name) });
+  }
+
+  private onDeleteTopics({ topics, topicNames }: DeleteTopicsRequest): void {
+    const names = [...topicNames, ...topics.map((it) => it.name || this.topicName(it.topicId))];
+    const { topicsByName } = this.broker.image;
+    this.emit({ kind: 'deleteTopics', topics: names.filter((it) => topicsByName.has(it)) });
+  }
+
+  private onMetadata(from: WatchedConnection, apiVersion: number, request: MetadataRequest): void {
+    if (!request.allowAutoTopicCreation) return;
+    const { topicsByName } = this.broker.image;
+    const names = request.topics?.flatMap(({ name }) => name ?? []);
+    const missing = new Set(names?.filter((it) => !topicsByName.has(it)));
+    if (missing.size === 0) return;
+    from.onResponse = (response: MetadataResponse) => {
+      const topics = response.topics.flatMap(({ name, errorCode }) =>
+        errorCode === ErrorCode.NONE && missing.has(name!) ? [name!] : [],
+      );
+      if (topics.length > 0) this.emit({ kind: 'autoCreated', ...from.sender, topics, apiVersion });
+    };
+  }
+
+  private onFindCoordinator(from: WatchedConnection, request: FindCoordinatorRequest): void {
+    const group = request.coordinatorKeys[0] ?? request.key;
+    if (request.keyType !== GROUP_KEY_TYPE) return;
+    from.group = group;
+    if (this.broker.groups.topic.partitionCount > 0) return;
+    from.onResponse = (response: FindCoordinatorResponse) => {
+      if ((response.coordinators[0] ?? response).errorCode === ErrorCode.NONE)
+        this.emit({ kind: 'coordinatorCreated', ...from.sender, group });
+    };
+  }
+
+  private onJoinGroup(from: WatchedConnection, request: JoinGroupRequest): void {
+    const { groupId: group, memberId, protocols, protocolType } = request;
+    if (protocolType !== 'consumer' || protocols.length === 0) return;
+    const topics = readSubscribedTopics(protocols[0]!.metadata) ?? [];
+    this.emit({ kind: 'join', ...from.sender, group, topics });
+    this.noteIfLate(from, group, memberId, 'group.initial.rebalance.delay.ms');
+    const atMs = this.broker.nowMs;
+    from.onResponse = ({ generationId, members }: JoinGroupResponse) => {
+      // Only the leader's response lists the members.
+      const memberIds = members.map((it) => it.memberId);
+      if (generationId === 1 && memberIds.length > 0)
+        this.groupStarts.onFirstRebalance(group, atMs, memberIds);
+    };
+  }
+
+  /** Apache Kafka has no initial delay for this protocol. */
+  private onConsumerHeartbeat(
+    from: WatchedConnection,
+    { groupId: group, memberEpoch, subscribedTopicNames }: ConsumerGroupHeartbeatRequest,
+  ): void {
+    if (memberEpoch === 0)
+      this.emit({ kind: 'join', ...from.sender, group, topics: subscribedTopicNames ?? [] });
+  }
+
+  private onStreamsHeartbeat(
+    from: WatchedConnection,
+    { groupId: group, memberEpoch, memberId }: StreamsGroupHeartbeatRequest,
+  ): void {
+    if (memberEpoch !== 0) return;
+    const { groups, nowMs, wallMs } = this.broker;
+    this.emit({ kind: 'join', ...from.sender, group, topics: [] });
+    if (groups.statusOf(group, nowMs, wallMs) === undefined)
+      this.groupStarts.onFirstRebalance(group, nowMs, [memberId]);
+    else this.noteIfLate(from, group, memberId, 'group.streams.initial.rebalance.delay.ms');
+  }
+
+  private noteIfLate(from: WatchedConnection, group: string, id: string, config: string): void {
+    const afterMs = this.groupStarts.findLateness(group, id, config);
+    if (afterMs !== null) this.emit({ kind: 'lateMember', ...from.sender, group, afterMs, config });
+  }
+
+  private onOffsetFetch(from: WatchedConnection, request: OffsetFetchRequest): void {
+    const isOfAllTopics = (request.groups[0] ?? request).topics === null;
+    from.onResponse = (response: OffsetFetchResponse) =>
+      this.onCommitted(from, response, isOfAllTopics);
+  }
+
+  private onCommitted(
+    from: WatchedConnection,
+    response: OffsetFetchResponse,
+    isOfAllTopics: boolean,
+  ): void {
+    // Versions before 8 describe a single group at the top level.
+    const groups = [{ groupId: from.group, topics: response.topics }, ...response.groups];
+    for (const { groupId: group, topics } of groups) {
+      if (group === null) continue;
+      const offsets = topics.flatMap((it) => {
+        const topic = it.name || ('topicId' in it ? this.topicName(it.topicId) : '');
+        return it.partitions
+          .filter(({ errorCode }) => errorCode === ErrorCode.NONE)
+          .map((it) => ({ topic, partition: it.partitionIndex, offset: it.committedOffset }));
+      });
+      from.group ??= group;
+      this.emit({ kind: 'committed', ...from.sender, group, offsets, isOfAllTopics });
+    }
+  }
+
+  private onListOffsets(from: WatchedConnection, request: ListOffsetsRequest): void {
+    const asked = new Set(
+      request.topics.flatMap(({ name, partitions }) =>
+        partitions
+          .filter(({ timestamp }) => timestamp === LATEST_TIMESTAMP)
+          .map(({ partitionIndex }) => keyOf(name, partitionIndex)),
+      ),
+    );
+    if (asked.size === 0) return;
+    from.onResponse = ({ topics }: ListOffsetsResponse) => {
+      const offsets = topics.flatMap(({ name: topic, partitions }) =>
+        partitions
+          .filter((it) => it.offset > 0 && asked.has(keyOf(topic, it.partitionIndex)))
+          .map(({ partitionIndex: partition, offset }) => ({ topic, partition, offset })),
+      );
+      if (offsets.length > 0) this.emit({ kind: 'listedEnd', ...from.sender, offsets });
+    };
+  }
+
+  private findPartition(topic: string, topicId: string, index: number): Partition | undefined {
+    const { partitions } = this.broker;
+    return topic === '' ? partitions.findById(topicId, index) : partitions.find(topic, index);
+  }
+
+  private topicName(topicId: string): string {
+    return this.broker.image.topicsById.get(topicId)?.name ?? '';
+  }
+}

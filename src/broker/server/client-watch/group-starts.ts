@@ -1,0 +1,36 @@
+/** Notices a member that joins a new group too late for its first rebalance, but within Apache Kafka's initial delay. */
+import { RecentItems } from '../../../base/collections/recent-items.ts';
+import type { GroupHost } from '../../coordinators/groups/group-host.ts';
+import { ENTRIES_MAX, KAFKA_INITIAL_DELAY_MS } from '../../core/hints/client-events.ts';
+import type { NodeView } from '../../node/node-view.ts';
+
+type FirstRebalance = { readonly atMs: number; readonly memberIds: readonly string[] };
+
+export class GroupStarts {
+  private readonly broker: NodeView & { readonly groups: GroupHost };
+  private readonly byGroup: RecentItems<FirstRebalance> = new RecentItems(ENTRIES_MAX);
+
+  constructor(broker: NodeView & { readonly groups: GroupHost }) {
+    this.broker = broker;
+  }
+
+  /** `atMs` is when the first member has asked to join. */
+  onFirstRebalance(group: string, atMs: number, memberIds: readonly string[]): void {
+    if (this.broker.config.boolean('odradek.rebalance.delay.removed'))
+      this.byGroup.put(group, { atMs, memberIds });
+  }
+
+  /** Returns how long after the first member this one joins, or null if Apache Kafka would not have waited for it. */
+  findLateness(group: string, memberId: string, delayConfig: string): number | null {
+    const { groups, config, nowMs, wallMs } = this.broker;
+    const first = this.byGroup.find(group);
+    if (first === undefined || first.memberIds.includes(memberId)) return null;
+    this.byGroup.delete(group);
+    if (nowMs - first.atMs >= KAFKA_INITIAL_DELAY_MS || config.int(delayConfig) > 0) return null;
+    // The successor of a member that has left or died is not a second member.
+    const hasFirst = groups
+      .statusOf(group, nowMs, wallMs)
+      ?.members.some((it) => first.memberIds.includes(it.memberId) && !it.hasDisconnected);
+    return hasFirst === true ? Math.round(nowMs - first.atMs) : null;
+  }
+}

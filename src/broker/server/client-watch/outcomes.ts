@@ -1,0 +1,71 @@
+/** Reports the errors in responses, and the successes that may show a client to have recovered from one. */
+import { ApiKey } from '../../../protocol/api-keys.ts';
+import { hasTrait } from '../../../protocol/libraries/known-clients.ts';
+import type { ClientEventListener } from '../../core/hints/client-events.ts';
+import { isHandledError, isIgnoredApi } from '../../core/hints/last-errors.ts';
+import type { NodeView } from '../../node/node-view.ts';
+import { errorsIn, type LocatedError, successfulTopics } from '../response-errors.ts';
+import type { WatchedConnection } from './watched-connection.ts';
+
+const TOPICS_MAX = 100;
+const MESSAGE_CHARS_MAX = 200;
+/** A broker does not know the errors of the other brokers, so in a cluster it repeats each API's success at this interval. */
+const REPEAT_MS = 1000;
+
+export class Outcomes {
+  private readonly node: NodeView;
+  private readonly emit: ClientEventListener;
+  private errorCount: number = 0;
+
+  constructor(node: NodeView, emit: ClientEventListener) {
+    this.node = node;
+    this.emit = emit;
+  }
+
+  onResponse(from: WatchedConnection, apiKey: number, response: object, hasErrors: boolean): void {
+    if (!hasErrors && this.errorCount === 0 && this.node.image.brokers.size === 1) return;
+    if (isIgnoredApi(apiKey)) return;
+    const error = hasErrors
+      ? errorsIn(apiKey, response).find((it) => !isHandledError(it.errorCode))
+      : undefined;
+    if (error === undefined) this.onSuccess(from, apiKey, response);
+    else this.onError(from, apiKey, error);
+    from.hasHadMetadata ||= error === undefined && apiKey === ApiKey.Metadata;
+  }
+
+  private onError(from: WatchedConnection, apiKey: number, error: LocatedError): void {
+    this.errorCount++;
+    from.hasHadError = true;
+    // A client that knows several brokers may retry on any of them.
+    const hasOneBroker = this.node.image.brokers.size === 1 || !from.hasHadMetadata;
+    this.emit({
+      kind: 'error',
+      ...from.sender,
+      apiKey,
+      errorCode: error.errorCode,
+      topic: this.topicOf(error),
+      group: from.group,
+      message: error.message?.slice(0, MESSAGE_CHARS_MAX) ?? null,
+      isRetriedHere:
+        apiKey === ApiKey.Metadata && hasOneBroker && hasTrait(from.library, 'keepsConnection'),
+    });
+  }
+
+  private onSuccess(from: WatchedConnection, apiKey: number, response: object): void {
+    const { errorCount } = this;
+    const { nowMs, image } = this.node;
+    const last = from.successes[apiKey];
+    const isDue = last !== undefined && image.brokers.size > 1 && nowMs - last.atMs >= REPEAT_MS;
+    const isAboutOthers = apiKey === ApiKey.Metadata || apiKey === ApiKey.CreateTopics;
+    if (last?.errorCount === errorCount && !isDue && !isAboutOthers) return;
+    from.successes[apiKey] = { errorCount, atMs: nowMs };
+    const topics = successfulTopics(apiKey, response, TOPICS_MAX).flatMap(
+      (it) => this.topicOf(it) ?? [],
+    );
+    this.emit({ kind: 'success', ...from.sender, apiKey, topics, group: from.group });
+  }
+
+  private topicOf({ topic, topicId }: Pick<LocatedError, 'topic' | 'topicId'>): string | null {
+    return topic || (topicId && this.node.image.topicsById.get(topicId)?.name) || null;
+  }
+}

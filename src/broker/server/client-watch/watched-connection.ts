@@ -1,0 +1,57 @@
+/** What `ClientWatch` remembers about one connection. */
+import { ApiKey } from '../../../protocol/api-keys.ts';
+import { clientKindOf, ownClientIdOf } from '../../../protocol/client-kind.ts';
+import type { JoinGroupRequest } from '../../../protocol/generated/join-group.ts';
+import {
+  type ClientLibrary,
+  findJoiningLibrary,
+  findUnnamedLibrary,
+  libraryNamed,
+} from '../../../protocol/libraries/known-clients.ts';
+import type { RequestContext } from '../../connections/request-context.ts';
+import type { Sender } from '../../core/hints/client-events.ts';
+import type { Partition } from '../../replication/partition.ts';
+
+export class WatchedConnection {
+  private readonly connection: string;
+  private clientId: string = '';
+  library: ClientLibrary | null = null;
+  /** False for Odradek's own clients, such as the test helpers. Only the topics and records that they create count. */
+  isApplication: boolean = true;
+  /** The group in the pending request. A connection has one request in flight, or several Produce requests. */
+  group: string | null = null;
+  /** Receives the response to the pending request. */
+  onResponse: ((response: never) => void) | null = null;
+  /** The ticket of the last response that fault injection has changed. */
+  faultyTicket: number = 0;
+  hasHadError: boolean = false;
+  hasHadMetadata: boolean = false;
+  /** By API key, the broker's count of errors and the time when a success was last reported. */
+  readonly successes: ({ errorCount: number; atMs: number } | undefined)[] = [];
+  readonly written: WeakSet<Partition> = new WeakSet();
+  /** The lowest offset that the connection has fetched from each partition. */
+  readonly fetched: WeakMap<Partition, number> = new WeakMap();
+
+  constructor(nodeId: number, context: RequestContext, request: object) {
+    this.connection = `${nodeId}/${context.requester.connectionId}`;
+    this.identify(context, request);
+  }
+
+  get sender(): Sender {
+    return { clientId: this.clientId, connection: this.connection, library: this.library };
+  }
+
+  identify(context: RequestContext, request: object): void {
+    const { apiKey, apiVersion, requester } = context;
+    const { clientSoftwareName: name = requester.clientSoftwareName } = request as Partial<
+      typeof requester
+    >;
+    this.clientId = context.clientId ?? '';
+    this.isApplication = clientKindOf(ownClientIdOf(context, request)) === 'application';
+    if (name !== '') this.library = libraryNamed(name);
+    else if (apiKey === ApiKey.JoinGroup)
+      this.library ??= findJoiningLibrary((request as JoinGroupRequest).protocols);
+    else if (apiKey === ApiKey.ApiVersions)
+      this.library ??= libraryNamed(this.clientId) ?? findUnnamedLibrary(apiVersion, this.clientId);
+  }
+}

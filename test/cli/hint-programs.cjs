@@ -1,0 +1,159 @@
+// Small KafkaJS tests for the hints of `odradek run`: node hint-programs.cjs NAME [EXIT_CODE]
+// A program takes a Kafka instance, and returns false if its own assertion fails. The tests of the libraries call them too.
+const { Kafka, Partitioners } = require('kafkajs');
+
+const TOPIC = 'orders';
+
+function kafkaAt(servers, options = {}) {
+  const brokers = servers.split(',');
+  return new Kafka({
+    brokers,
+    clientId: 'shop',
+    logLevel: 0,
+    connectionTimeout: 60_000,
+    ...options,
+  });
+}
+
+async function connected(client) {
+  await client.connect();
+  return client;
+}
+
+async function send(kafka, topic = TOPIC, messages = [{ value: 'a' }, { value: 'b' }]) {
+  const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner });
+  await (await connected(producer)).send({ topic, messages });
+  await producer.disconnect();
+}
+
+async function subscribed(
+  kafka,
+  { groupId = 'billing', topic = TOPIC, fromBeginning = true } = {},
+) {
+  const consumer = kafka.consumer({ groupId, heartbeatInterval: 100, maxWaitTimeInMs: 50 });
+  await (await connected(consumer)).subscribe({ topic, fromBeginning });
+  return consumer;
+}
+
+/** Resolves after the consumer's first fetch, to the values that it receives then and later. */
+async function fetching(consumer) {
+  const values = [];
+  const fetched = new Promise((resolve) => consumer.on(consumer.events.FETCH, resolve));
+  await consumer.run({ eachMessage: async ({ message }) => void values.push(`${message.value}`) });
+  await fetched;
+  return values;
+}
+
+async function consume(kafka, options) {
+  const consumer = await subscribed(kafka, options);
+  await fetching(consumer);
+  await consumer.disconnect();
+}
+
+async function withAdmin(kafka, work) {
+  const admin = await connected(kafka.admin());
+  await work(admin).finally(() => admin.disconnect());
+}
+
+const create = (admin) => admin.createTopics({ topics: [{ topic: TOPIC, numPartitions: 2 }] });
+
+const programs = {
+  subscribeFirst: (kafka) => consume(kafka),
+  async subscribeSendRun(kafka) {
+    const consumer = await subscribed(kafka);
+    await send(kafka);
+    await fetching(consumer);
+    await consumer.disconnect();
+  },
+  async fiveSubscribers(kafka) {
+    for (const name of 'abcde') await consume(kafka, { topic: name, groupId: name });
+  },
+  async sendFirst(kafka) {
+    await send(kafka);
+    await consume(kafka);
+  },
+  async createFirst(kafka) {
+    await withAdmin(kafka, create);
+    await consume(kafka);
+  },
+  /** Another test of the suite then uses the topic, with the same client id. */
+  async failedSubscriberThenProducer(kafka) {
+    await subscribed(kafka).catch(() => {});
+    await send(kafka);
+  },
+  handledErrors: (kafka) =>
+    withAdmin(kafka, async (admin) => {
+      await admin.fetchTopicMetadata({ topics: [TOPIC] }).catch(() => create(admin));
+      await create(admin);
+    }),
+  waitForDeletion: (kafka) =>
+    withAdmin(kafka, async (admin) => {
+      await create(admin);
+      await admin.deleteTopics({ topics: [TOPIC] });
+      await admin.fetchTopicMetadata({ topics: [TOPIC] }).catch(() => {});
+    }),
+  invalidConfig: (kafka) =>
+    withAdmin(kafka, (admin) =>
+      admin.createTopics({
+        topics: [{ topic: TOPIC, configEntries: [{ name: 'retention.ms', value: 'soon' }] }],
+      }),
+    ),
+  async lostRace(kafka) {
+    await send(kafka);
+    await consume(kafka, { fromBeginning: false });
+  },
+  async wonRace(kafka) {
+    const consumer = await subscribed(kafka, { fromBeginning: false });
+    const values = await fetching(consumer);
+    const received = new Promise((resolve) =>
+      consumer.on(consumer.events.END_BATCH_PROCESS, resolve),
+    );
+    await send(kafka);
+    await received;
+    await consumer.disconnect();
+    return values.length > 0;
+  },
+  /** The second group has the client id of the first, which is waiting at the end, and an admin client lists that end. */
+  async twoGroups(kafka) {
+    const first = await subscribed(kafka, { fromBeginning: false });
+    await fetching(first);
+    await send(kafka);
+    await consume(kafka, { groupId: 'audit' });
+    await withAdmin(kafka, (admin) => admin.fetchTopicOffsets(TOPIC));
+    await first.disconnect();
+  },
+  /** Asserts that the first member never has both partitions. The members do not leave their group. */
+  async twoMembers(kafka) {
+    await withAdmin(kafka, create);
+    await consume(kafka, { groupId: 'warm-up' });
+    const [first, second] = [await subscribed(kafka), await subscribed(kafka)];
+    const joined = new Promise((resolve) => first.on(first.events.GROUP_JOIN, resolve));
+    void fetching(first);
+    // With an initial delay, the first member has no partitions until the second has asked to join.
+    await withAdmin(kafka, async (admin) => {
+      const isWaiting = async () =>
+        (await admin.describeGroups(['billing'])).groups[0].members.length === 0;
+      while (await isWaiting());
+    });
+    await fetching(second);
+    return (await joined).payload.memberAssignment[TOPIC].length === 1;
+  },
+  async successiveMembers(kafka) {
+    await consume(kafka);
+    await consume(kafka);
+  },
+  async leftBehind(kafka) {
+    await programs.sendFirst(kafka);
+    await send(kafka);
+  },
+};
+
+module.exports = { programs, kafkaAt, send, subscribed, fetching, consume };
+
+if (require.main === module) {
+  const [name, exitCode] = process.argv.slice(2);
+  programs[name](kafkaAt(process.env.KAFKA_BROKERS)).then(
+    (isOk) => process.exit(Number(exitCode ?? (isOk === false ? 1 : 0))),
+    () => process.exit(Number(exitCode ?? 1)),
+  );
+}

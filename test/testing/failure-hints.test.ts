@@ -1,0 +1,124 @@
+/** The possible causes in a failure report, with the real KafkaJS, and ordinary programs for which it has none. */
+import { createRequire } from 'node:module';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { expect, it, onTestFinished } from 'vitest';
+import { KAFKA_INITIAL_DELAY_MS } from '../../src/broker/core/hints/client-events.ts';
+import { startTestBroker, startTestCluster, type TestBroker } from '../../src/testing/index.ts';
+import { openShared, startSharedBroker } from '../../src/testing/library/shared-broker.ts';
+
+const { programs, kafkaAt, send, subscribed, consume } = createRequire(import.meta.url)(
+  '../cli/hint-programs.cjs',
+);
+
+type Options = NonNullable<Parameters<typeof startTestBroker>[0]>;
+
+const STRICT: Options = { strict: true, shortWaits: true };
+const ORDERS: Options = { topics: { orders: {} } };
+const SKIPPED =
+  'group billing (client shop) started at the end of orders-0 and skipped offsets 0 to 1, which were written during ' +
+  "this run. Wait for the group's ready() before producing, or use fromBeginning: true";
+
+async function start(options: Options = {}): Promise<TestBroker> {
+  const kafka = await startTestBroker(options);
+  onTestFinished(() => kafka.stop());
+  return kafka;
+}
+
+function causesIn(report: string): string[] {
+  return report.split('\nPossible causes:\n  ')[1]?.split('\n  ') ?? [];
+}
+
+async function causesOf(name: string, options: Options = {}): Promise<string[]> {
+  const kafka = await start(options);
+  await programs[name](kafkaAt(kafka.bootstrapServers)).catch((error: Error) => {
+    if (name !== 'invalidConfig') throw error;
+  });
+  return causesIn(kafka.report());
+}
+
+it('names the error of a subscriber, although a producer with its client id has since used the topic', async () => {
+  expect(await causesOf('failedSubscriberThenProducer', STRICT)).toEqual([
+    'the last response to client shop was UNKNOWN_TOPIC_OR_PARTITION, from Metadata for topic orders: ' +
+      'the topic did not exist yet. Create the topic first, for example with the option "topics"',
+  ]);
+  expect(await causesOf('failedSubscriberThenProducer', { ...STRICT, ...ORDERS })).toEqual([]);
+});
+
+it("names an error with the broker's message", async () => {
+  expect(await causesOf('invalidConfig')).toEqual([
+    expect.stringMatching(
+      /was INVALID_CONFIG, from CreateTopics for topic orders: .*retention\.ms/,
+    ),
+  ]);
+});
+
+it('names the records that a group has skipped, until a snapshot is restored', async () => {
+  const kafka = await start();
+  const empty = await kafka.snapshot();
+  await programs.lostRace(kafkaAt(kafka.bootstrapServers));
+  expect(causesIn(kafka.report())).toEqual([SKIPPED]);
+  await kafka.restore(empty);
+  expect(causesIn(kafka.report())).toEqual([]);
+});
+
+it('names the records that a group has skipped in a cluster', async () => {
+  const cluster = await startTestCluster();
+  onTestFinished(() => cluster.stop());
+  await programs.lostRace(kafkaAt(cluster.bootstrapServers));
+  expect(causesIn(cluster.report())).toEqual([SKIPPED]);
+});
+
+it('names a late second member, and none with the advised config', async () => {
+  expect(await causesOf('twoMembers')).toEqual([
+    expect.stringMatching(
+      /^client shop joined the new group billing .*set group.initial.rebalance.delay.ms=3000 in the option "config"$/,
+    ),
+  ]);
+  const config = { 'group.initial.rebalance.delay.ms': 3000 };
+  expect(await causesOf('twoMembers', { config })).toEqual([]);
+});
+
+it.each<[string, Options]>([
+  ['sendFirst', STRICT],
+  ['handledErrors', STRICT],
+  ['waitForDeletion', STRICT],
+  ['subscribeFirst', {}],
+  ['wonRace', ORDERS],
+  ['twoGroups', ORDERS],
+  ['successiveMembers', ORDERS],
+  ['twoMembers', { config: { 'group.initial.rebalance.delay.ms': 0 } }],
+])('names no cause for %s', async (name, options) => {
+  expect(await causesOf(name, options)).toEqual([]);
+});
+
+it("names no cause for a member that joins after Apache Kafka's delay", async () => {
+  const kafka = await start(ORDERS);
+  const client = kafkaAt(kafka.bootstrapServers);
+  const first = await subscribed(client);
+  onTestFinished(() => first.disconnect());
+  await first.run({ eachMessage: async () => {} });
+  // Virtual time does not move the timers of groups.
+  await sleep(KAFKA_INITIAL_DELAY_MS);
+  await consume(client);
+  expect(causesIn(kafka.report())).toEqual([]);
+});
+
+it.each([{}, { delayMs: 1 }])('does not name an injected error with %o', async (fault) => {
+  const kafka = await start(ORDERS);
+  kafka.faults.add({ api: 'Produce', error: 'INVALID_RECORD', ...fault });
+  await expect(send(kafkaAt(kafka.bootstrapServers))).rejects.toThrow();
+  expect(kafka.report()).toContain('returned INVALID_RECORD');
+  expect(causesIn(kafka.report())).toEqual([]);
+});
+
+it('gives each test on a shared broker only the causes for its own names', async () => {
+  const broker = await startSharedBroker({});
+  onTestFinished(() => broker.stop());
+  const [own, other] = [await openShared(broker.address, {}), await openShared(broker.address, {})];
+  const client = kafkaAt(own.bootstrapServers);
+  await send(client, own.name('orders'));
+  await consume(client, { topic: own.name('orders'), fromBeginning: false });
+  expect(causesIn(await own.report())).toEqual([expect.stringContaining('skipped offsets 0 to 1')]);
+  expect(causesIn(await other.report())).toEqual([]);
+  await Promise.all([own.close(), other.close()]);
+});
