@@ -66,6 +66,8 @@ export type RecordTotal = {
 export type TopicSummary = RecordTotal & {
   readonly name: string;
   readonly isInternal: boolean;
+  /** Set if `cleanup.policy` includes `compact`, and the user may describe the topic's configs. */
+  readonly isCompacted?: true;
   readonly partitions: number;
   readonly replicas: number;
   /** The sum of all end offsets. It only grows, unless the topic is recreated. Null if a partition is unavailable. */

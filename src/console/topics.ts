@@ -5,6 +5,7 @@ import type { Admin } from '../client/admin/admin.ts';
 import { topicResource } from '../client/admin/configs.ts';
 import type { OffsetRange } from '../client/admin/offsets.ts';
 import { ALL_RECORDS } from '../client/admin/offsets.ts';
+import { authorizedTopics } from '../client/caller-authorization.ts';
 import { countStored, type RecordCount } from '../client/consumer/record-counts.ts';
 import { checkResponse, RefusedError, UnavailableError } from '../client/kafka-error.ts';
 import {
@@ -13,6 +14,7 @@ import {
   topicPartitionKey,
 } from '../client/partition-offsets.ts';
 import { BadRequestError, NotFoundError, type Page, paginate } from '../http/query.ts';
+import { AclOperation } from '../protocol/acl.ts';
 import { hostAndPortText } from '../protocol/config/endpoints.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import type { MetadataResponseTopic } from '../protocol/generated/metadata.ts';
@@ -77,9 +79,27 @@ export async function listTopics(
     const ranges = await admin.offsets.ranges(batch);
     const sizes = await leaderSizes(admin, batch);
     const counts = await countStored(admin.client, batch, ranges);
-    topics.push(...batch.map((topic) => summaryOf(topic, ranges, sizes, counts)));
+    const compacted = await compactedTopics(admin, batch);
+    for (const topic of batch) {
+      const summary = summaryOf(topic, ranges, sizes, counts);
+      topics.push(compacted.has(summary.name) ? { ...summary, isCompacted: true } : summary);
+    }
   }
   return { count, topics };
+}
+
+/** Returns the names of the compacted topics. It asks only where the user may, because a broker logs each denied request. */
+async function compactedTopics(
+  admin: Admin,
+  topics: readonly MetadataResponseTopic[],
+): Promise<Set<string>> {
+  const names = topics.map(({ name }) => name!);
+  const allowed = await authorizedTopics(admin.client, AclOperation.DESCRIBE_CONFIGS, names);
+  const results = await admin.configs.describe([...allowed].map(topicResource), {
+    keys: ['cleanup.policy'],
+  });
+  const compacted = results.filter(({ configs }) => configs[0]?.value?.includes('compact'));
+  return new Set(compacted.map(({ resourceName }) => resourceName));
 }
 
 function summaryOf(

@@ -119,6 +119,13 @@ it('shows records in flight and explanations only for the groups and topics that
   expect(await inFlight('app')).toEqual([
     expect.stringContaining('requires the Describe permission on the cluster'),
   ]);
+  await asRoot('configs alter --topic jobs --set cleanup.policy=compact');
+  const listedFor = async (user: string) =>
+    (await get<TopicList>(user, 'topics?search=jobs')).topics;
+  await waitUntil(async () => (await listedFor('root'))[0]!.isCompacted);
+  expect((await listedFor('app')).map((it) => [it.name, it.isCompacted])).toEqual([
+    ['jobs', undefined],
+  ]);
   expect(await get('app', 'topic?name=jobs')).toMatchObject({ name: 'jobs', configs: null });
   const about = (user: string, name: string) => get<FindingList>(user, `findings?name=${name}`);
   expect((await about('root', 'salaries')).count).toBeGreaterThan(0);

@@ -156,6 +156,8 @@ type FieldProps = {
   readonly value: string;
   readonly onChange: (value: string) => void;
   readonly type?: 'text' | 'search' | 'number' | 'datetime-local' | 'password';
+  /** A CSS class. */
+  readonly kind?: string;
   readonly placeholder?: string;
   readonly isRequired?: boolean;
 };
@@ -163,7 +165,7 @@ type FieldProps = {
 export function Field(props: FieldProps): JSX.Element {
   const { label, value, onChange, type = 'text', placeholder = '', isRequired = false } = props;
   return (
-    <label>
+    <label class={props.kind}>
       <span>{label}</span>
       <input
         // The cast is needed because Preact's types declare different attributes for each input type.

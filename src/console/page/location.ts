@@ -15,6 +15,17 @@ export function linkTo(page: string, name: string | null = null, tab: string = '
   return `#/${parts.map(encodeURIComponent).join('/')}`;
 }
 
+type RecordPlace = {
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: number;
+};
+
+/** Returns the URL fragment of a partition's records, beginning at an offset. */
+export function linkToRecord({ topic, partition, offset }: RecordPlace): string {
+  return `${linkTo('topics', topic)}?from=offset&at=${offset}&partition=${partition}`;
+}
+
 function pathOf(hash: string): string {
   return hash.split('?', 1)[0]!;
 }

@@ -80,6 +80,20 @@ it('lists, searches and creates topics', async () => {
   await page.getByRole('link', { name: 'orders', exact: true }).waitFor({ state: 'detached' });
 });
 
+it('marks compacted topics in the list', async () => {
+  for (const policy of ['compact', 'delete,compact', 'delete']) {
+    const topic = [`policy-${policy.replace(',', '-')}`, '--config', `cleanup.policy=${policy}`];
+    await runCommand(['topics', 'create', ...topic, '-b', broker.bootstrapServers]);
+  }
+  await ui.open('topics');
+  await ui.row(/^policy-compact/).waitFor();
+  await ui.review('compacted');
+  expect(await page.locator('td.name:has(.tag)').allTextContents()).toEqual([
+    'policy-compact compacted',
+    'policy-delete-compact compacted',
+  ]);
+});
+
 it('shows records and their contents, and follows new records', async () => {
   await ui.open('topics/orders');
   await page.locator('tr.record').nth(1).click();
@@ -124,6 +138,17 @@ it('filters records by an expression, or reports its syntax error', async () => 
   await where.press('Enter');
   await page.getByRole('alert').filter({ hasText: 'use == to compare' }).waitFor();
 });
+
+it.each(['', '?from=offset&at=5', '?from=time'])(
+  "shows the whole of the manual's longest filter in topics/orders%s",
+  async (query) => {
+    await ui.open(`topics/orders${query}`);
+    const where = page.getByLabel('Where');
+    await where.fill('headers.content-type == "json" || key.startsWith("customer-")');
+    await ui.review(`filter${query.replace(/\W/g, '-')}`);
+    expect(await where.evaluate((it) => it.scrollWidth - it.clientWidth)).toBe(0);
+  },
+);
 
 it('alters a topic config, and deletes the topic', async () => {
   await runCommand(['topics', 'create', 'changed', '-b', broker.bootstrapServers]);

@@ -52,7 +52,7 @@ export type Cause =
 export type Reason = {
   readonly cause: Cause;
   readonly sentence: string;
-  /** The record at which a consumer is stuck. */
+  /** The offset that the sentence names, at which a consumer is stuck or resumes. The log may have no record there. */
   readonly record?: { readonly topic: string; readonly partition: number; readonly offset: number };
   /** The time since the last occurrence, if the reason is an event such as a rejected request. */
   readonly agoMs?: number;

@@ -51,7 +51,7 @@ function rangeReason(
   const sentence =
     `${who} fetched ${where} ${formatAgo(agoMs)}, but the log ${ends} at ${numberText(at)}: ` +
     'auto.offset.reset determines where it resumes; if that is none, reset the offset manually';
-  return { cause: 'offsetOutOfRange', sentence };
+  return { cause: 'offsetOutOfRange', sentence, record: { topic, partition, offset: offset! } };
 }
 
 export function missingReason(
@@ -131,6 +131,7 @@ export function transactionReason(view: WhyView, facts: PartitionFacts): Reason 
   return {
     cause: 'openTransaction',
     sentence,
+    record: { topic, partition, offset: led.lastStableOffset },
     ...(open?.openMs != null && { lastedMs: open.openMs }),
   };
 }

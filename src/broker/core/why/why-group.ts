@@ -168,9 +168,8 @@ function abandonedReasons(
       ? `resumes according to auto.offset.reset, because ${place} now starts at offset ${numberText(startOffset)} ` +
         `and the committed offset is ${numberText(offset)}`
       : `resumes at offset ${numberText(offset)} of ${place}, which ends at ${numberText(highWatermark)}`;
-  return [
-    { cause: 'noMembers', sentence: `${formatName(groupId)} ${has}: the next member ${next}` },
-  ];
+  const sentence = `${formatName(groupId)} ${has}: the next member ${next}`;
+  return [{ cause: 'noMembers', sentence, record: { topic, partition, offset } }];
 }
 
 /** Describes a group without calling it idle or caught up, which only its hidden topics could confirm. */

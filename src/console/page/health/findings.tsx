@@ -3,7 +3,7 @@ import { Fragment, type JSX } from 'preact';
 import type { Finding, FindingList, FindingReason } from '../../monitor/overview-types.ts';
 import { get } from '../api-client.ts';
 import { Name } from '../components.tsx';
-import { linkTo } from '../location.ts';
+import { linkTo, linkToRecord } from '../location.ts';
 import { type LoadState, usePolling } from '../use-polling.ts';
 import { foldReasons } from './fold-reasons.ts';
 import { sentenceOf } from './notices.ts';
@@ -112,8 +112,4 @@ function severityOf(reasons: Finding['reasons']): string {
   const current = reasons.filter(({ hasLeft }) => !hasLeft);
   if (current.length === 0) return '';
   return current.every(({ cause }) => WARNINGS.includes(cause)) ? 'stuck' : 'failed';
-}
-
-function linkToRecord({ topic, partition, offset }: NonNullable<FindingReason['record']>): string {
-  return `${linkTo('topics', topic)}?from=offset&at=${offset}&partition=${partition}`;
 }

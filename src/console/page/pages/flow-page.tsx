@@ -14,6 +14,8 @@ import { usePolling } from '../use-polling.ts';
 const EVERY_MS = 2000;
 /** The height of a card including its margin. It must match the style sheet. */
 const ROW_PX = 76;
+const NO_PRODUCERS =
+  'The broker tracks producers only while this page is open, so each appears with its next record.';
 
 export function FlowPage(): JSX.Element {
   const rates = useRates();
@@ -55,11 +57,13 @@ export function FlowPage(): JSX.Element {
 }
 
 function Drawing({ writers, topics, readers, written, read }: FlowDiagram): JSX.Element {
-  if (topics.length === 0) return <p class="empty">No client is producing or consuming.</p>;
+  if (topics.length === 0) {
+    return <p class="empty">No client is producing or consuming. {HAS_BROKER && NO_PRODUCERS}</p>;
+  }
   const rows = Math.max(writers.length, topics.length, readers.length);
   return (
     <div class={HAS_BROKER ? 'flow' : 'flow short'}>
-      {HAS_BROKER && <Column name="Producers" cards={writers} />}
+      {HAS_BROKER && <Column name="Producers" cards={writers} empty={NO_PRODUCERS} />}
       {HAS_BROKER && <Lines lines={written} rows={rows} />}
       <Column name="Topics" cards={topics} />
       <Lines lines={read} rows={rows} />
@@ -68,17 +72,19 @@ function Drawing({ writers, topics, readers, written, read }: FlowDiagram): JSX.
   );
 }
 
-function Column({
-  name,
-  cards,
-}: {
+type ColumnProps = {
   readonly name: string;
   readonly cards: readonly Card[];
-}): JSX.Element {
+  /** Shown when there are no cards. */
+  readonly empty?: string;
+};
+
+function Column({ name, cards, empty }: ColumnProps): JSX.Element {
   const stuckReasonOf = useStuckReasons();
   return (
     <section aria-label={name}>
       <h2>{name}</h2>
+      {cards.length === 0 && empty && <p class="dim">{empty}</p>}
       <ul>
         {cards.map(({ key, page, name: title, note, rate, lag }) => (
           <li key={key} title={title}>

@@ -18,7 +18,7 @@ import {
 import { Chart, SmallTrend } from '../groups/trend.tsx';
 import { Gaps } from '../health/findings.tsx';
 import { useStuckReasons } from '../health/health.tsx';
-import { linkTo } from '../location.ts';
+import { linkTo, linkToRecord } from '../location.ts';
 import { usePolling } from '../use-polling.ts';
 import { Reasons } from './why-page.tsx';
 
@@ -176,14 +176,27 @@ function Progress({ group, progress }: ProgressProps): JSX.Element {
             <SmallTrend samples={lagHistory.of(partitionKey(group, it.topic, it.partition))} />
             {formatNumber(it.lag)}
           </td>
-          <td class="number">{formatNumber(it.offset)}</td>
-          <td class="number">{formatNumber(it.endOffset)}</td>
+          <OffsetCell {...it} />
+          <OffsetCell {...it} offset={it.endOffset} />
           <td class="dim id shortened" title={it.memberId ?? undefined}>
             {it.memberId ?? 'unassigned'}
           </td>
         </tr>
       ))}
     </Table>
+  );
+}
+
+function OffsetCell({
+  topic,
+  partition,
+  offset,
+}: Pick<GroupProgress, 'topic' | 'partition' | 'offset'>): JSX.Element {
+  const text = formatNumber(offset);
+  return (
+    <td class="number">
+      {offset === null ? text : <a href={linkToRecord({ topic, partition, offset })}>{text}</a>}
+    </td>
   );
 }
 
@@ -281,7 +294,7 @@ function ResetButton({ name, progress, whenDone }: ResetProps): JSX.Element {
         <Field label="Time" type="datetime-local" value={time} onChange={setTime} isRequired />
       )}
       {(target !== 'time' || !Number.isNaN(timeMs)) && (
-        <Preview key={resetKey} resetKey={resetKey} load={() => reset(false)} />
+        <Preview key={resetKey} resetKey={resetKey} topic={topic} load={() => reset(false)} />
       )}
     </DialogButton>
   );
@@ -295,11 +308,12 @@ function targetOf(target: string, offset: number, timeMs: number): OffsetReset['
 
 type PreviewProps = {
   readonly resetKey: string;
+  readonly topic: string;
   readonly load: () => Promise<readonly ResetView[]>;
 };
 
 /** Shows the result of a dry run of the reset. */
-function Preview({ resetKey, load }: PreviewProps): JSX.Element {
+function Preview({ resetKey, topic, load }: PreviewProps): JSX.Element {
   const { answer, problem } = usePolling(resetKey, load, EVERY_MS);
   return (
     <>
@@ -312,8 +326,8 @@ function Preview({ resetKey, load }: PreviewProps): JSX.Element {
           {answer.map(({ partition, currentOffset, newOffset }) => (
             <tr key={partition}>
               <td class="number">{partition}</td>
-              <td class="number">{formatNumber(currentOffset)}</td>
-              <td class="number">{formatNumber(newOffset)}</td>
+              <OffsetCell topic={topic} partition={partition} offset={currentOffset} />
+              <OffsetCell topic={topic} partition={partition} offset={newOffset} />
             </tr>
           ))}
         </Table>

@@ -41,13 +41,7 @@ export function TopicPage({ name, tab }: Props): JSX.Element {
         linkOf={(it) => linkTo('topics', name, it)}
       />
       <LoadStatus answer={answer} problem={problem} />
-      {answer !== null && tab === '' && (
-        <RecordsView
-          topic={name}
-          bootstrapServers={answer.bootstrapServers}
-          partitions={answer.partitions.length}
-        />
-      )}
+      {answer !== null && tab === '' && <RecordsView view={answer} />}
       {answer !== null && tab === 'partitions' && <PartitionTable partitions={answer.partitions} />}
       {tab === 'groups' && <Groups topic={name} />}
       {answer !== null &&

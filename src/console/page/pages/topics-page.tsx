@@ -82,7 +82,8 @@ function TopicRow(topic: Row): JSX.Element {
       <td class="name">
         <a href={linkTo('topics', topic.name)}>
           <Name text={topic.name} />
-        </a>
+        </a>{' '}
+        {topic.isCompacted && <span class="tag">compacted</span>}
       </td>
       <td>
         <TopicState {...topic} />

@@ -95,6 +95,7 @@ export function QueryForm(props: QueryFormProps): JSX.Element {
       />
       <Field
         label="Where"
+        kind="expression"
         type="search"
         placeholder="value.total > 100"
         value={draft.where}

@@ -15,9 +15,10 @@ type Props = {
   readonly partitions: number;
   readonly bootstrapServers: string;
   readonly record: RecordView;
+  readonly isSought: boolean;
 };
 
-export function RecordRow({ record, ...topic }: Props): JSX.Element {
+export function RecordRow({ record, isSought, ...topic }: Props): JSX.Element {
   const [isOpen, setOpen] = useState(false);
   const { partition, offset, timestampMs, key, value } = record;
   const [date, clock = ''] = formatTime(timestampMs).split(' ');
@@ -27,7 +28,7 @@ export function RecordRow({ record, ...topic }: Props): JSX.Element {
   };
   return (
     <>
-      <tr class="record" onClick={toggle}>
+      <tr class="record" aria-current={isSought || undefined} onClick={toggle}>
         <td class="number">
           <button
             type="button"

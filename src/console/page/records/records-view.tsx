@@ -1,7 +1,7 @@
 /** The record browser of a topic, with paging, a start position, search and live following. The query is in the URL. */
 import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import type { RecordRequest, RecordView } from '../../api-types.ts';
+import type { RecordRequest, RecordView, TopicView } from '../../api-types.ts';
 import { Checkbox, ErrorMessage, Table } from '../components.tsx';
 import { formatNumber } from '../format.ts';
 import { useParams } from '../location.ts';
@@ -18,18 +18,15 @@ import {
 import { RecordRow } from './record-row.tsx';
 import { ResendButton } from './resend-button.tsx';
 import { type SearchResults, searchStatus } from './search.ts';
+import { soughtOffset } from './sought-offset.ts';
 import { type Search, useFollowed, useSearch } from './use-records.ts';
-
-type Props = {
-  readonly topic: string;
-  readonly partitions: number;
-  readonly bootstrapServers: string;
-};
 
 /** The page that the user has turned to, and the URL query that it belongs to. `cursor` is null for the first page. */
 type SelectedPage = { readonly query: string; readonly cursor: Partial<RecordRequest> | null };
 
-export function RecordsView({ topic, partitions, bootstrapServers }: Props): JSX.Element {
+export function RecordsView({ view }: { readonly view: TopicView }): JSX.Element {
+  const { name: topic, bootstrapServers } = view;
+  const partitions = view.partitions.length;
   const params = useParams();
   const form = formOf(params);
   const [draft, setDraft] = useState(form);
@@ -52,11 +49,12 @@ export function RecordsView({ topic, partitions, bootstrapServers }: Props): JSX
   const isAscending = !isFollowing && form.from !== '';
   const { found } = search;
   const records = isFollowing ? followed.records : found && inOrder(found, isAscending);
+  const sought = found === null ? {} : soughtOffset(found, view.partitions);
   const selected = { ...request, ...startOf(form) };
   const table = { topic, partitions, bootstrapServers, records: records ?? [] };
   return (
     <>
-      <div class="bar">
+      <div class="bar query">
         <QueryForm draft={draft} partitions={partitions} onChange={setDraft} onSend={send}>
           <Checkbox label="Follow" isOn={isFollowing} onChange={setFollowing} />
         </QueryForm>
@@ -78,7 +76,16 @@ export function RecordsView({ topic, partitions, bootstrapServers }: Props): JSX
       {isFollowing && records !== null && <RecordTable {...table} empty="Waiting for records." />}
       {!isFollowing && found !== null && (
         <>
-          <RecordTable {...table} empty={emptyText(search, isSearch, cursor !== null)} />
+          {sought.note && (
+            <p class="sought" role="note">
+              {sought.note}
+            </p>
+          )}
+          <RecordTable
+            {...table}
+            sought={sought.record}
+            empty={emptyText(search, isSearch, cursor !== null)}
+          />
           {found.state !== 'running' && (
             <Pager found={found} isAscending={isAscending} onTurn={turnTo} />
           )}
@@ -150,12 +157,17 @@ function Pager({ found, isAscending, onTurn }: PagerProps): JSX.Element {
   );
 }
 
-type TableProps = Props & {
+type TableProps = {
+  readonly topic: string;
+  readonly partitions: number;
+  readonly bootstrapServers: string;
+  /** The record to highlight. */
+  readonly sought?: RecordView | undefined;
   readonly records: readonly RecordView[];
   readonly empty: ComponentChildren;
 };
 
-function RecordTable({ records, empty, ...topic }: TableProps): JSX.Element {
+function RecordTable({ records, sought, empty, ...topic }: TableProps): JSX.Element {
   return (
     <Table
       label="Records"
@@ -171,7 +183,12 @@ function RecordTable({ records, empty, ...topic }: TableProps): JSX.Element {
       empty={empty}
     >
       {records.map((it) => (
-        <RecordRow key={`${it.partition}:${it.offset}`} record={it} {...topic} />
+        <RecordRow
+          key={`${it.partition}:${it.offset}`}
+          record={it}
+          isSought={it === sought}
+          {...topic}
+        />
       ))}
     </Table>
   );

@@ -1,9 +1,12 @@
 /** The state of a streamed search for one page of records, and how the page describes it. */
-import type { RecordView, ScanProgress } from '../../api-types.ts';
+import type { RecordRequest, RecordView, ScanProgress } from '../../api-types.ts';
 import { formatCount, formatNumber } from '../format.ts';
 
 /** The reports of a search so far, merged. `records` are in the direction of the search. */
-export type SearchResults = ScanProgress & { readonly isForward: boolean };
+export type SearchResults = ScanProgress & {
+  readonly isForward: boolean;
+  readonly request?: RecordRequest;
+};
 
 /** Returns the state after a report. `before` is what the search had found when it was cancelled and then continued. */
 export function withReport(

@@ -44,7 +44,7 @@ export function useSearch(request: RecordRequest | null): Search {
       for await (const report of streamJsonLines<ScanProgress>(SEARCH_PATH, body, signal)) {
         if (signal.aborted) return;
         records.push(...report.records);
-        found = withReport(before, [...records], report, isForward);
+        found = { ...withReport(before, [...records], report, isForward), request: first };
         setState({ found, isRunning: report.state === 'running', problem: null });
       }
     } catch (error) {
