@@ -32,6 +32,7 @@ const jobs = options.all ? 2 : 3;
 /** The tests have the shortest timeouts, and packing a release changes package.json for a moment. */
 const FIRST_STAGES = ['check', 'test'];
 const CLIENTS = SUITES.find(({ name }) => name === 'clients').main;
+const EMULATED_PLATFORMS = { windows: 'windows-x64', arm: 'linux-arm64' };
 let release;
 
 const suites = SUITES.flatMap(stagesOf);
@@ -121,9 +122,9 @@ function stagesOf({ parts = [undefined], ...suite }) {
   });
 }
 
-/** Builds the release files that all stages share: for this machine, and for Windows if that suite runs. */
+/** Builds the release files that all stages share: for this machine, and for Windows and Arm if their suites run. */
 function buildReleaseOnce() {
-  const others = stages.some(({ name }) => name === 'windows') ? ['windows-x64'] : [];
+  const others = stages.flatMap(({ name }) => EMULATED_PLATFORMS[name] ?? []);
   release ??= import('../config/release/platforms.js').then(({ hostPlatform }) =>
     releaseDirectory(undefined, '--platform', [hostPlatform().name, ...others].join()),
   );

@@ -65,6 +65,7 @@ jobs:
             deploy,
             console,
             windows,
+            arm,
             kafka,
             released,
             upstream,
@@ -102,7 +103,7 @@ jobs:
         with:
           init-shell: none
       # These suites run brokers in user namespaces, which Ubuntu restricts.
-      - if: contains(fromJSON('["clients", "upstream"]'), matrix.stage)
+      - if: contains(fromJSON('["clients", "upstream", "arm"]'), matrix.stage)
         run: sudo sysctl --ignore kernel.apparmor_restrict_unprivileged_userns=0
       # The image suite starts a second Docker daemon. The firewall rules of the first would drop the traffic on its bridges.
       - if: matrix.stage == 'image'

@@ -96,6 +96,13 @@ export const SUITES = [
     needsRelease: true,
   },
   {
+    name: 'arm',
+    main: 'test/suites/arm/main.js',
+    summary: 'the package and the executable for arm64 under QEMU',
+    isLong: true,
+    needsRelease: true,
+  },
+  {
     name: 'released',
     main: 'test/suites/released/main.js',
     summary: "the examples and tests of released commits, against today's build",
