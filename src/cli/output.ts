@@ -31,7 +31,11 @@ export function writeOut(bytes: Buffer): Promise<void> {
 }
 
 export function printJson(value: unknown): void {
-  printLine(JSON.stringify(value, null, process.stdout.isTTY ? 2 : 0));
+  printLine(jsonText(value));
+}
+
+export function jsonText(value: unknown): string {
+  return JSON.stringify(value, null, process.stdout.isTTY ? 2 : 0);
 }
 
 export type Cell = string | number | boolean | null;

@@ -10,8 +10,8 @@ export function addAuditOptions(run: Command): Command {
     .option('--accept <kind[:topic]>', 'accept a known finding; may be repeated', collectAccepted)
     .option(
       '--fail-on <kinds>',
-      'also exit with 1 for these kinds of findings, for any "risk", or if "untested"',
-      wordsAmong(['risk', 'untested', ...AUDIT_KINDS]),
+      'also exit with 1 for these kinds of findings, for any "risk", or if "untested" or "incomplete"',
+      wordsAmong(['risk', 'untested', 'incomplete', ...AUDIT_KINDS]),
     )
     .option(
       '--worker <command>',

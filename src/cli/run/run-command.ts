@@ -2,7 +2,8 @@
 
 import { type Command, InvalidArgumentError } from 'commander';
 import { SHORT_WAITS_VARIABLE } from '../../start/short-waits.ts';
-import { printJson, printNote } from '../output.ts';
+import { withoutCommands } from '../../testing/run/report/report-text.ts';
+import { jsonText, printLine, printNote } from '../output.ts';
 import {
   addBrokerOptions,
   parsedOptionsOf,
@@ -55,7 +56,8 @@ export function addRun(program: Command): Command {
       // The command's own brokers, such as those of `@EmbeddedKafka`, get short waits too.
       if (options['shortWaits'] === true) process.env[SHORT_WAITS_VARIABLE] = 'true';
       const source = testcontainers ? await containerSource(run, options) : undefined;
-      const printer = { note: printNote, json: printJson };
+      const json = (value: unknown): void => printLine(withoutCommands(jsonText(value)));
+      const printer = { note: printNote, json };
       const settings = { options, variables, showsLog, audit, source, printer };
       const { runCampaign, runWithBroker } = await import('./run.ts');
       if (faults === null) await runWithBroker(command, settings);

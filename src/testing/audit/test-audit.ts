@@ -9,6 +9,7 @@ import type { AuditOptions, AuditReport } from '../verdict/findings/report-types
 import { Model } from '../verdict/model/model.ts';
 import type { OutputObserver } from '../verdict/model/open-write.ts';
 import { Timeline, type TimelineStep } from '../verdict/model/timeline.ts';
+import type { Reader } from '../verdict/model/traffic.ts';
 import { findUnknownFates } from '../verdict/rules/output-rules.ts';
 import type { AuditAccess } from './audit-access.ts';
 import { acceptedOf } from './audit-options.ts';
@@ -61,15 +62,23 @@ export class TestAudit {
   }
 
   /** Returns how many records of a topic a group has committed, and whether those are all. */
-  progressOf(groupId: string, topic: string): { committedCount: number; isCaughtUp: boolean } {
+  progressOf(
+    groupId: string,
+    topic: string,
+  ): Pick<Reader, 'committedCount' | 'isCaughtUp' | 'lastUncommitted'> {
     const own = [...this.current.model.commits.progresses()].filter(
       (it) => it.groupId === groupId && it.history.name.topic === topic,
     );
+    const filled = own.filter((it) => it.history.logEndOffset > 0);
+    const [first] = filled;
+    const isOneBehind = filled.every((it) => it.committed === it.history.logEndOffset - 1);
     return {
+      ...(first &&
+        isOneBehind && {
+          lastUncommitted: { partition: first.history.name.partition, offset: first.committed },
+        }),
       committedCount: own.reduce((sum, it) => sum + it.committedCount, 0),
-      isCaughtUp: own.every(
-        (it) => it.history.logEndOffset <= 0 || it.hasCommitted(it.history.logEndOffset),
-      ),
+      isCaughtUp: filled.every((it) => it.hasCommitted(it.history.logEndOffset)),
     };
   }
 
@@ -107,6 +116,10 @@ export class TestAudit {
   /** Returns the topics with a failed write that may or may not have been given up. */
   unknownFates(): string[] {
     return findUnknownFates(this.current.model);
+  }
+
+  isPresent(groupId: string, memberId: string): boolean {
+    return this.current.model.commits.members.find(groupId, memberId)?.isPresent === true;
   }
 
   isDisconnected(groupId: string, memberId: string): boolean {

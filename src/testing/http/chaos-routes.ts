@@ -10,6 +10,7 @@ import type { ApplicationChaos } from '../chaos/application/application-chaos.ts
 import { BadRecord } from '../chaos/application/bad-record.ts';
 import { CopiedOutput } from '../chaos/application/copied-output.ts';
 import { FailWrite } from '../chaos/application/fail-write.ts';
+import { FetchError } from '../chaos/application/fetch-error.ts';
 import { KillWorker } from '../chaos/application/kill-worker.ts';
 import { Redeliver } from '../chaos/application/redeliver.ts';
 import { RetriedInput } from '../chaos/application/retried-input.ts';
@@ -91,6 +92,8 @@ function newChaos(
       return fault.isSource ? new SourceWrite(context) : new FailWrite(context);
     case 'outage':
       return new WriteOutage(context);
+    case 'fetchError':
+      return new FetchError(context);
     case 'insert':
       return new BadRecord(context, fault.value, connect);
     case 'copy':
@@ -127,10 +130,12 @@ async function evictDisconnected({ events, audit }: TestFaults): Promise<void> {
 }
 
 function needsTargets(form: FaultForm): boolean {
-  const { timing, moment, action, variant, copiedTopics, isLater, isSource } = form;
+  const { timing, moment, action, variant, copiedTopics, isLater, isSource, failsFetch } = form;
   return (
     timing === 'retry' ||
-    [moment, action, variant, copiedTopics, isLater, isSource].some((it) => it !== undefined)
+    [moment, action, variant, copiedTopics, isLater, isSource, failsFetch].some(
+      (it) => it !== undefined,
+    )
   );
 }
 

@@ -15,7 +15,7 @@ export type Relation = {
 
 export type AuditSettings = {
   readonly accept: readonly string[];
-  /** Kinds of findings, `risk` and `untested`. */
+  /** Kinds of findings, `risk`, `untested` and `incomplete`. */
   readonly failOn: readonly string[];
   /** Whether standard output carries only the report. */
   readonly isJson: boolean;

@@ -26,7 +26,7 @@ const REPORTED = {
 };
 /**
  * Further pairs, which were written for bugs that a check can miss: a repeat in a later test, a retriable write error, an
- * outbox, a crash, a database's error, and a record that cannot be parsed.
+ * outbox, a crash, a database's error, a record that cannot be parsed, and the last test of a long suite.
  */
 const HIDDEN = {
   node: ['shared-consumer', 'seen-before-send', 'charge-and-bill', 'kafkajs-bad-record'],
@@ -37,7 +37,7 @@ const HIDDEN = {
     'confluent-bad-record',
     'aiokafka-bad-record',
   ],
-  go: ['franz-bad-record', 'sarama-bad-record'],
+  go: ['franz-bad-record', 'sarama-bad-record', 'dropped-batch'],
 };
 
 const BAD_RECORD = { fails: 'consumerStuck', inject: 'badRecord' };
@@ -53,15 +53,16 @@ const VERDICTS = {
   'out-of-order-store': { names: 'crash' },
   'commit-on-receive': { names: 'crash' },
   tombstone: { names: 'noGroup' },
-  'consume-once': { names: 'afterRebalance' },
+  'consume-once': { fails: 'consumerStuck' },
   'last-commit': { names: 'noCommit' },
-  'read-error': { names: 'readError' },
+  'read-error': { fails: 'consumerStuck' },
   'stays-paused': { names: 'ownError' },
   'unflushed-shutdown': { fails: 'notFlushed' },
   'shared-consumer': { fails: 'notIdempotent', inject: 'redeliver' },
   'seen-before-send': { fails: 'sendErrorIgnored', inject: 'failWrite' },
   'charge-and-bill': { fails: 'notIdempotent', inject: 'redeliver' },
   outbox: { asks: 'writeNotRetried', inject: 'failWrite' },
+  'dropped-batch': { fails: 'sendErrorIgnored' },
   'kafkajs-bad-record': BAD_RECORD,
   'confluent-bad-record': BAD_RECORD,
   'aiokafka-bad-record': BAD_RECORD,

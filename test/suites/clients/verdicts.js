@@ -74,7 +74,7 @@ async function judge(program, [, name, role, kind], version) {
     // The program stops reading before a repeat or a rebalance reaches it. The check cannot tell whether a test should retry
     // its own refused input, so it reports that point as the risk `writeNotRetried`.
     const kinds = covered.map((it) => it.kind).sort();
-    assert.deepEqual(kinds, ['rollingRestart', 'rollingRestart', 'slowAck'], output);
+    assert.deepEqual(kinds, [...Array(3).fill('rollingRestart'), 'slowAck'], output);
     assert.ok(
       risks.some((it) => it.kind === 'writeNotRetried'),
       output,

@@ -12,6 +12,7 @@ import { type Fault, kindOf, LATER_ROUNDS_MAX } from '../../../src/testing/verdi
 import { formOf } from '../../../src/testing/verdict/faults/fault-form.ts';
 import type { ChaosFault } from '../../../src/testing/verdict/faults/fault-text.ts';
 import { waitUntil } from '../../support/progress.ts';
+import { until } from '../../support/until.js';
 import { brokerWithApi } from '../launch-with-api.ts';
 
 /** Starts a broker with a fault at one stream, and a client whose group `billing` reads `topic`. */
@@ -133,6 +134,31 @@ it.each([
   },
 );
 
+it('the audit finds a dropped write although another group has read other records', async () => {
+  const { api, bootstrapServers, send, subscribe, read, commit } = await start(
+    { type: 'refuse', count: 6 },
+    'bills shop',
+  );
+  const usual = [{ name: 'bills shop', recordCount: 1, isOutput: false, isOneToOne: false }];
+  await api.call('POST /testing/chaos/traffic', { body: { usual } });
+  const client = new Client({ bootstrapServers, clientId: 'shop' });
+  onTestFinished(() => client.close());
+  const mailer = new Consumer(client, { groupId: 'mailer', offsetReset: 'earliest' });
+  onTestFinished(() => mailer.close());
+  await send('mails');
+  await send('orders');
+  mailer.subscribe(['mails']);
+  await waitUntil(async () => (await mailer.poll(50)).length > 0, 'the mail');
+  await mailer.commit([{ topic: 'mails', partition: 0, offset: 1 }]);
+  subscribe();
+  await read(1);
+  await expect(send('bills')).rejects.toThrow();
+  await commit(1);
+  expect((await api.call('GET /testing/audit')).risks).toMatchObject([
+    { kind: 'sendErrorIgnored', group: 'billing' },
+  ]);
+});
+
 it('a write that follows no read is refused once, and its retry is noticed', async () => {
   const { send, faults } = await start({ type: 'refuse', count: 1, isSource: true }, 'rows shop');
   await expect(send('rows')).rejects.toThrow();
@@ -188,6 +214,40 @@ it.each([
     await untilRepeated(2);
   }
   expect((await faults()).map((it) => it.isPartial)).toEqual([isPartial]);
+});
+
+it('after a failed fetch, a member is stalled while it keeps running without a commit', async () => {
+  const startReader = async () => {
+    const reader = await start({ type: 'fetchError' }, 'orders billing');
+    await reader.send('orders');
+    reader.subscribe();
+    await reader.read(1);
+    return reader;
+  };
+  const closed = await startReader();
+  await closed.consumer.close();
+  const { faults, commit } = await startReader();
+  expect(await faults()).toMatchObject([{ text: expect.stringContaining('KAFKA_STORAGE_ERROR') }]);
+  await until('a stall', 60_000, async () => (await faults())[0]!.isStalled);
+  expect((await closed.faults()).map((it) => it.isStalled)).toEqual([undefined]);
+  await commit(1);
+  await waitUntil(async () => !(await faults())[0]!.isStalled, 'the recovery');
+}, 90_000);
+
+it('the traffic shows a group that has committed all records but the last', async () => {
+  const { api, send, subscribe, read, commit } = await start({ type: 'outage' }, 'bills shop');
+  for (let count = 0; count < 3; count++) await send('orders');
+  subscribe();
+  await read(3);
+  const after = async (offset: number) => {
+    await commit(offset);
+    return (await api.call('GET /testing/chaos/traffic')).readers[0]!.lastUncommitted;
+  };
+  expect([await after(1), await after(2), await after(3)]).toEqual([
+    undefined,
+    { partition: 0, offset: 2 },
+    undefined,
+  ]);
 });
 
 it('a reader outside the groups is named, although a group reads its topic too', async () => {

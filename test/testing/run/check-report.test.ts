@@ -5,7 +5,9 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { runInForeground } from '../../../src/testing/run/foreground-command.ts';
 import { OUTPUT_BYTES_MAX, OutputFile } from '../../../src/testing/run/output-file.ts';
+import type { NeverTried } from '../../../src/testing/run/report/never-tried.ts';
 import { storyOf } from '../../../src/testing/run/report/record-story.ts';
+import { withoutCommands } from '../../../src/testing/run/report/report-text.ts';
 import { recordText, timelineLines } from '../../../src/testing/run/report/story-text.ts';
 import type { RunPlan } from '../../../src/testing/run/run-settings.ts';
 import { runCheck } from '../../../src/testing/run/search/point-plan.ts';
@@ -41,6 +43,7 @@ type Result = {
   reach?: string;
   lines?: string[];
 };
+type Json = { check: { verdict: string; untriedKinds: string[]; neverTried: NeverTried[] } };
 type Script = (fault: Fault) => Result | false;
 
 function endOf({ chaos, output }: RunPlan, result: Result): object {
@@ -63,7 +66,13 @@ function endOf({ chaos, output }: RunPlan, result: Result): object {
   };
 }
 
-async function check(script: Script, usual: Result = {}, options: object = {}) {
+/** A script can change `budget` while the check runs. */
+async function check(
+  script: Script,
+  usual: Result = {},
+  options: object = {},
+  budget = { ms: Infinity },
+) {
   const folder = mkdtempSync(join(tmpdir(), 'odradek-check-'));
   const [junitFile, summaryFile] = [join(folder, 'junit.xml'), join(folder, 'summary')];
   vi.stubEnv('GITHUB_STEP_SUMMARY', summaryFile);
@@ -72,26 +81,30 @@ async function check(script: Script, usual: Result = {}, options: object = {}) {
     rmSync(folder, { recursive: true });
   });
   const notes: string[] = [];
+  const reports: Json[] = [];
   const audit = { accept: [], failOn: [], relations: [], worker: null, junitFile, isGitHub: true };
   const status = await runCheck(
     {
       audit: { ...audit, ...options },
-      printer: { note: (text: string) => notes.push(text) },
+      printer: { note: (text: string) => notes.push(text), json: (it: Json) => reports.push(it) },
       runOnce: async (plan: RunPlan) =>
         endOf(plan, { ...usual, ...(plan.chaos && script(plan.chaos.fault)) }),
     } as never,
     {
       kinds: KINDS,
       namedKinds: [],
-      budgetMs: Infinity,
       commandOf: (kinds: string[]) => `odradek run --check --inject ${kinds}`,
       ...options,
+      get budgetMs() {
+        return 'budgetMs' in options ? options.budgetMs : budget.ms;
+      },
     } as never,
   );
   const all = notes.join('\n').split('\n');
   const lines = all.filter((it) => !it.startsWith('::'));
   return {
     status,
+    json: reports[0]!,
     lines,
     text: lines.join('\n'),
     annotations: all.filter((it) => it.startsWith('::')),
@@ -101,11 +114,10 @@ async function check(script: Script, usual: Result = {}, options: object = {}) {
 }
 
 const never: Script = () => false;
-/** Returns the places of the gap that contains `words`: its own, or else those of its heading. */
-function placesOf(lines: readonly string[], words: string): string | undefined {
-  const at = lines.findIndex((it) => it.startsWith('- ') && it.includes(words));
-  const heading = lines.slice(0, at + 1).findLast((it) => it.startsWith('Never tried'));
-  return (/\(only for (.*)\)$/.exec(lines[at] ?? '') ?? /, for (.*):$/.exec(heading ?? ''))?.[1];
+const JSON_ONLY = { isJson: true };
+/** Returns the places of the gap that contains `words`. */
+function placesOf({ check }: Json, words: string): string | undefined {
+  return check.neverTried.find(({ what }) => what.includes(words))?.places.join(' and ');
 }
 
 describe('a check without a finding', () => {
@@ -120,7 +132,7 @@ describe('a check without a finding', () => {
       `name="odradek check" tests="${pointCount + 1}" failures="0" errors="0" skipped="0"`,
     );
     expect(junit).toContain('a repeated delivery, for group billing on orders"></testcase>');
-    expect(summary).toMatch(/^<h3>odradek check: no bug found.*\n<pre>Never tried, for/);
+    expect(summary).toMatch(/^<h3>odradek check: no bug found.*\n<pre>No check finds every bug/);
     expect(annotations).toEqual([]);
   });
 
@@ -140,7 +152,7 @@ describe('a check without a finding', () => {
     ['A crash after a commit', GROUP, never, {}, {}],
     ['own database', GROUP, never, {}, {}],
     ['A tombstone', GROUP, never, {}, {}],
-    ['poll loop', GROUP, never, {}, {}],
+    ['poll loop', GROUP, (it) => it.type === 'fetchError' && { isIncomplete: true }, {}, {}],
     ["producer's queue", 'the writes to orders and the writes to bills', never, {}, {}],
     ['leaves without a commit', GROUP, never, { readers: [silent], writers: [FEEDER] }, {}],
     ['outside a consumer group', 'the reader of schemas', never, { ungroupedTopics: ['schemas'] }, {}],
@@ -157,14 +169,15 @@ describe('a check without a finding', () => {
     ['whether the producer notices', 'the writes to orders and the writes to bills', (it) => it.type === 'refuse' && { isIncomplete: true }, {}, {}],
     ["takes for a test's input", 'the writes to orders', never, {}, { isExactlyOnce: true }],
     ["the worker's output", 'the writes to bills', never, {}, { worker: 'w' }],
-    ['the budget had no time', 'the whole check', never, {}, { budgetMs: -1 }],
-    ['--inject has left out', 'the whole check', never, {}, { kinds: KINDS.filter((it) => it !== 'redeliver') }],
+    ['the budget had no time', `the writes to bills and ${GROUP} and the writes to orders`, never, {}, { budgetMs: -1 }],
+    ['--inject has left out', GROUP, never, {}, { kinds: KINDS.filter((it) => it !== 'redeliver') }],
   ])('names the gap "%s" for %s', async (words, place, script, usual, options) => {
-    expect(placesOf((await check(script, usual, options)).lines, words)).toBe(place);
+    const { json } = await check(script, usual, { ...options, ...JSON_ONLY });
+    expect(placesOf(json, words)).toBe(place);
   });
 
   it('names no gap that the runs have closed', async () => {
-    const { lines } = await check(never, {}, { worker: 'w' });
+    const { json } = await check(never, {}, { worker: 'w', ...JSON_ONLY });
     for (const words of [
       'A crash',
       'A restart',
@@ -176,9 +189,10 @@ describe('a check without a finding', () => {
       '--inject',
       'later tests',
       'gives up',
+      'poll loop',
       'lost acknowledgement',
     ])
-      expect(placesOf(lines, words), words).toBeUndefined();
+      expect(placesOf(json, words), words).toBeUndefined();
   });
 
   it.each<[string, Result]>([
@@ -200,14 +214,24 @@ describe('a check without a finding', () => {
     expect(lines.at(-1)).toMatch(/covered 1 of 1 point.*the tests failed/);
   });
 
-  it('names each group and topic in one heading only', async () => {
-    const script: Script = (it) => ['refuse', 'outage'].includes(it.type) && { exitStatus: 1 };
-    const { lines } = await check(script, {}, { kinds: ['failWrite'] });
-    expect(lines.filter((it) => it.startsWith('Never tried'))).toEqual([
-      'Never tried, for the writes to orders and the writes to bills:',
-      `Never tried, for ${GROUP}:`,
-      'Never tried, for the whole check:',
+  const reportOf = (lines: readonly string[]): string[] =>
+    lines.filter((it) => !/^odradek check: (\[|the run without|running)|^ {2}\| /.test(it));
+
+  it('leaves the advice for every program to the manual', async () => {
+    expect(reportOf((await check(never)).lines)).toEqual([
+      expect.stringContaining('see "What it cannot find" in the manual'),
+      expect.stringContaining('no bug found'),
     ]);
+  });
+
+  it.each<[string, Result, string[]]>([
+    ['never arrives', { isIncomplete: true }, []],
+    ['fails the tests', { isIncomplete: true, exitStatus: 1 }, ['untested']],
+  ])('has at most ten lines if every fault %s', async (_, result, failOn) => {
+    const usual = { ...SHARED, writers: [...SHARED.writers, OUTPUT], ungroupedTopics: ['t'] };
+    const { lines } = await check(() => result, usual, { failOn, worker: 'w' });
+    expect(reportOf(lines)).toHaveLength(10);
+    expect(lines).toContainEqual(expect.stringMatching(/^incomplete: \d+ more gaps, which --json/));
   });
 
   it("shows the tests' failure once for each kind of fault, and in each doubtful test case", async () => {
@@ -265,6 +289,76 @@ it.each([
     expect(report.annotations).toEqual([expect.stringMatching(`^::${level} .*NOT TESTED`)]);
   },
 );
+
+describe('a check whose budget ends after the first kind of fault', () => {
+  const checkShort = (options: object) => {
+    const budget = { ms: 600_000 };
+    const script: Script = () => {
+      budget.ms = -1;
+      return false;
+    };
+    return check(script, {}, options, budget);
+  };
+
+  it.each([
+    [[], 0, 'skipped', 'warning'],
+    [['untested'], 0, 'skipped', 'warning'],
+    [['incomplete'], 1, 'failure', 'error'],
+  ])('is INCOMPLETE, with --fail-on %j', async (failOn, code, tag, level) => {
+    const { status, lines, text, junit, annotations } = await checkShort({ failOn });
+    expect(status).toBe(code);
+    expect(lines.at(-1)).toMatch(
+      /^odradek check: INCOMPLETE: .*no time for redeliver, secondMember, rollingRestart, slowAck: check one short test$/,
+    );
+    expect(text).not.toContain('no bug found');
+    expect(junit).toContain(`name="1: INCOMPLETE"><${tag} `);
+    expect(annotations).toEqual([expect.stringMatching(`^::${level} .*INCOMPLETE`)]);
+  });
+
+  it('keeps its verdict in JSON, and lists the other kinds there', async () => {
+    expect((await checkShort(JSON_ONLY)).json.check).toMatchObject({
+      verdict: 'noBugFound',
+      untriedKinds: ['redeliver', 'secondMember', 'rollingRestart', 'slowAck'],
+    });
+  });
+});
+
+it.each<[string, Script, number]>([
+  ['passes a check that has tried every kind', never, 0],
+  ['fails a check that has covered nothing', () => ({ isIncomplete: true }), 1],
+])('--fail-on incomplete %s', async (_, script, status) => {
+  const options = { failOn: ['incomplete'], ...JSON_ONLY };
+  expect(await check(script, {}, options)).toMatchObject({
+    status,
+    json: { check: { untriedKinds: [] } },
+  });
+});
+
+describe('the report of a failure in CI', () => {
+  const failsWith = (lines: string[], sentence: string = 'lost') =>
+    check((it) => it.type === 'refuse' && { risks: [{ ...IGNORED, sentence }], lines });
+
+  it('lets no key and no output forge a command of the runner', async () => {
+    const forged = 'key ###[error]a ##vso[task.complete]b';
+    const { text, annotations } = await failsWith([forged], forged);
+    expect(text).toContain('task.complete');
+    expect(`${text}${annotations}`).not.toMatch(/##(vso)?\[/);
+    const json = withoutCommands(JSON.stringify(forged));
+    expect([JSON.parse(json), json]).toEqual([forged, expect.not.stringMatching(/##(vso)?\[/)]);
+  });
+
+  it('keeps the finding and the command that repeats it within 4,096 characters of an annotation', async () => {
+    const { annotations } = await failsWith(Array(40).fill(`at ${'frame'.repeat(40)}`));
+    const kept = decodeURIComponent(annotations[0]!.split('::')[2]!).slice(0, 4096);
+    expect(kept).toMatch(/RISK sendErrorIgnored.*\nTo repeat it: .* failWrite$/s);
+  });
+
+  it('gives every suite and test case a time', async () => {
+    const tags = (await failsWith([])).junit.match(/<test(suites?|case)\b[^>]*>/g)!;
+    expect(tags.filter((it) => !/ time="[\d.]+"/.test(it))).toEqual([]);
+    expect(tags[1]).toContain('time="0.002"');
+  });
+});
 
 it('an interrupted check says so, and gives no verdict', async () => {
   const { status, lines, text, junit } = await check(() => {

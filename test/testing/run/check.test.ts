@@ -1,147 +1,27 @@
 /** The planning and the verdict of `odradek run --check`, with runs whose results the tests supply. */
 import { expect, it } from 'vitest';
-import type { ChaosPlan as Plan } from '../../../src/testing/run/broker-watch.ts';
-import type { RunPlan } from '../../../src/testing/run/run-settings.ts';
-import { runCheck } from '../../../src/testing/run/search/point-plan.ts';
-import { runWithChaos } from '../../../src/testing/run/search/seed-plan.ts';
-import { aimedFaultId } from '../../../src/testing/verdict/faults/aim.ts';
-import { CHAOS_KINDS } from '../../../src/testing/verdict/faults/chaos-kinds.ts';
-import { kindOf } from '../../../src/testing/verdict/faults/fault.ts';
-import { type FaultForm, formOf } from '../../../src/testing/verdict/faults/fault-form.ts';
+import {
+  BILLING,
+  type ChaosPlan,
+  COPIED,
+  FEEDER,
+  fails,
+  hitCount,
+  isRepeat,
+  isVisit,
+  judge,
+  kindsOf,
+  MAILS,
+  never,
+  OUTPUT,
+  PARALLEL,
+  RESET,
+  type Result,
+  readerOf,
+  type Script,
+  SIXTEEN,
+} from './scripted-check.ts';
 
-const COUNTS = { batchCount: 10, recordCount: 10, copyCount: 0, repeatedKeyCount: 0 };
-const FEEDER = { ...COUNTS, name: 'orders test', library: null, hasAcks: true, inputs: [] };
-const OUTPUT = { ...FEEDER, name: 'bills shop', inputs: ['orders billing'], hasBusyInput: true };
-const COPIED = [FEEDER, { ...OUTPUT, recordCount: 11, copyCount: 1, repeatedKeyCount: 1 }];
-const readerOf = (topic: string, group: string) => ({
-  name: `${topic} ${group}`,
-  topic,
-  group,
-  clientId: 'shop',
-  library: null,
-  partition: 0,
-  commits: 'directly',
-  canShare: true,
-  committedCount: 10,
-  isCaughtUp: true,
-});
-const BILLING = readerOf('orders', 'billing');
-
-const EMPTY_AUDIT = { losses: [], accepted: [], producedRecords: 1, fetchedRecords: 1 };
-
-type Result = {
-  fails?: boolean;
-  hangs?: boolean;
-  spendsBudget?: boolean;
-  durationMs?: number;
-  risk?: string;
-  /** The findings of the audit that `--accept` names. */
-  accepted?: object[];
-  unknownFates?: string[];
-  /** Fields of every fault, or a function that returns those of each stream. */
-  fault?: object;
-  /** The number of streams that appear before the command ends. */
-  streamCount?: number;
-  writers?: object[];
-  readers?: object[];
-};
-/** A plan with its fault as a broker receives it. */
-type ChaosPlan = Pick<Plan, 'targets'> & { kind: string; form?: FaultForm };
-type Script = (plan: ChaosPlan) => Result | false;
-
-function faultsOf(chaos: ChaosPlan | null, fault?: object, streamCount?: number): object[] {
-  const isControl =
-    chaos?.form?.keepsCommits || (chaos?.form?.stallMs ?? chaos?.form?.splitMs) !== undefined;
-  const targets =
-    chaos === null || (isControl && !chaos.form?.copiedTopics)
-      ? []
-      : (chaos.targets?.[0] ?? [{ name: '', position: 1 }]);
-  return targets.slice(0, streamCount).flatMap(({ name, position }, at) =>
-    position === 0
-      ? []
-      : [
-          {
-            id: aimedFaultId(at),
-            text: 'A fault.',
-            reader: name,
-            ...(typeof fault === 'function' ? fault(at) : fault),
-          },
-        ],
-  );
-}
-
-/** `options` has the settings, and the traffic of every run. With `seed`, the faults are not planned. */
-async function judge(script: Script, options: Result & Record<string, unknown> = {}) {
-  const plans: ChaosPlan[] = [];
-  const runOnce = async (plan: RunPlan) => {
-    const chaos = plan.chaos && {
-      ...plan.chaos,
-      kind: kindOf(plan.chaos.fault),
-      form: formOf(plan.chaos.fault),
-    };
-    if (chaos !== null) plans.push(chaos);
-    const {
-      fails,
-      hangs,
-      spendsBudget,
-      durationMs = 1,
-      risk,
-      accepted = [],
-      unknownFates = [],
-      fault,
-      streamCount,
-      writers = [FEEDER, OUTPUT],
-      readers = [BILLING],
-    }: Result = { ...options, ...(chaos && script(chaos)) };
-    if (spendsBudget) search.budgetMs = -1;
-    const faults = faultsOf(chaos, fault, streamCount);
-    const risks = risk
-      ? [{ kind: risk, severity: 'risk', sentence: 'seen', group: 'billing' }]
-      : [];
-    const audit = { ...EMPTY_AUDIT, risks, accepted, gaps: [] };
-    return {
-      faults,
-      audit,
-      traffic: [{ writers, readers, transactionalIds: [], unknownFates, gaps: [] }],
-      exitStatus: fails ? 3 : 0,
-      durationMs: hangs ? plan.limitMs : durationMs,
-      problem: null,
-      untested: null,
-    };
-  };
-  const lines: string[] = [];
-  const audit = {
-    accept: [],
-    failOn: [],
-    relations: [],
-    junitFile: null,
-    worker: null,
-    ...options,
-  };
-  const settings = {
-    audit,
-    printer: { note: (it: string) => lines.push(it) },
-    commandOf: String,
-    runOnce,
-  };
-  const search = {
-    kinds: CHAOS_KINDS,
-    namedKinds: [],
-    isExactlyOnce: false,
-    budgetMs: 600_000,
-    commandOf: String,
-    runCount: null,
-    only: null,
-    ...options,
-  };
-  const status = await ('seed' in options ? runWithChaos : runCheck)(
-    settings as never,
-    search as never,
-  );
-  return { status, text: lines.join('\n'), plans };
-}
-
-const RESET = { kind: 'offsetReset', topic: 'orders', group: 'billing', clientId: 'shop' };
 const LEAVES = { fails: true, readers: [{ ...BILLING, isCaughtUp: false }] };
 const missesSkipped =
   (finding: object = {}): Script =>
@@ -149,12 +29,6 @@ const missesSkipped =
     isVisit(it) && { ...LEAVES, accepted: [{ ...RESET, ...finding }] };
 const IGNORED = { ...RESET, kind: 'sendErrorIgnored', topic: 'bills' };
 
-const isRepeat = ({ kind, form }: ChaosPlan): boolean =>
-  kind === 'redeliver' && !form?.keepsCommits;
-const isVisit = ({ kind, form }: ChaosPlan): boolean =>
-  kind === 'secondMember' && form?.stallMs === undefined;
-const never: Script = () => false;
-const fails = { fails: true };
 const unreached: Script = (it) => isVisit(it) && { fault: { isIncomplete: true } };
 const TWO_TESTS = { readers: [BILLING, readerOf('orders', 'mail')], kinds: ['redeliver'] };
 const RENAMED = { readers: [readerOf('orders', 'g1'), readerOf('orders', 'g2')] };
@@ -178,9 +52,6 @@ const unknownFateIn =
     fault: { topic: 'bills' },
     unknownFates: [topic],
   });
-/** A second test writes its input while the group of the first is busy. */
-const MAILS = { ...OUTPUT, name: 'mails test', hasAcks: false };
-const PARALLEL = { writers: [FEEDER, MAILS], readers: [BILLING, readerOf('mails', 'mailer')] };
 const dropsMails =
   (starved: object[]): Script =>
   ({ form, targets }) =>
@@ -237,12 +108,12 @@ const NAMED = { failOn: ['untested'], namedKinds: ['secondMember'] };
 
 // biome-ignore format: one case a line
 it.each<[string, Script, Record<string, unknown>, number, string]>([
-  ['a correct relay', never, {}, 0, 'covered 11 of 11 points in 9 runs'],
-  ['a correct worker', never, { worker: 'w' }, 0, 'covered 12 of 12 points in 13 runs'],
+  ['a correct relay', never, {}, 0, 'covered 12 of 12 points in 10 runs'],
+  ['a correct worker', never, { worker: 'w' }, 0, 'covered 13 of 13 points in 14 runs'],
   ['a program that only produces', ({ form }) => !!form?.isSource && { fault: { isSource: true } }, { writers: [FEEDER], readers: [] }, 0, '4 of 4 points in 5 runs'],
   ['a failure without faults', never, fails, 3, 'in 1 run; without faults, the command failed'],
-  ['a spent budget', never, { budgetMs: -1 }, 0, 'on orders: not tried within --budget'],
-  ["a test's own consumer", never, { readers: [BILLING, readerOf('bills', 't')] }, 0, 'for group t on bills:\n- Any fault'],
+  ['a spent budget', never, { budgetMs: -1 }, 0, 'never tried: the faults for which the budget had no time'],
+  ["a test's own consumer", never, { readers: [BILLING, readerOf('bills', 't')] }, 0, 'for group t on bills: any fault'],
   ['a retry that is stored twice', () => ({ risk: 'storedTwice' }), {}, 0, 'NOTE storedTwice'],
   ['that retry, with exactly once', () => ({ risk: 'storedTwice' }), { isExactlyOnce: true }, 1, 'RISK storedTwice'],
   ['a test that rejects copies in the output', (it) => isRepeat(it) && { ...fails, writers: COPIED }, {}, 0, 'because of duplicates'],
@@ -256,14 +127,14 @@ it.each<[string, Script, Record<string, unknown>, number, string]>([
   ['that handler in an impatient test', (it) => (isRepeat(it) || it.form!.stallMs! > 1000) && fails, BUFFERED, 1, 'RISK notIdempotent'],
   ['a repeat before the last record', endsAtLast(fails), {}, 1, 'RISK notIdempotent'],
   ['a repeat in place of the last record', endsAtLast({ ...fails, readers: [{ ...BILLING, committedCount: 0, isCaughtUp: false }] }), {}, 0, '(redeliver), for group billing on orders: inconclusive'],
-  ["a test's input with acks=0", never, { writers: [{ ...FEEDER, hasAcks: false }] }, 0, 'covered 2 of 2'],
+  ["a test's input with acks=0", never, { writers: [{ ...FEEDER, hasAcks: false }] }, 0, 'covered 3 of 3'],
   ["a parallel test's input with acks=0", dropsMails([FEEDER, UNCAUSED]), PARALLEL, 0, 'the writes to mails have acks=0'],
   ["that test's consumer", (it) => isRepeat(it) ? it.targets![0]![1]!.position > 0 && fails : dropsMails([FEEDER, UNCAUSED])(it), PARALLEL, 1, 'client shop in group mailer'],
   ['an output with acks=0 that another group reads', dropsMails([FEEDER]), PARALLEL, 1, 'RISK refusedWithoutAck'],
   ['parallel inputs with random names', dropsMails([FEEDER, randomTopic(UNCAUSED, 't3'), randomTopic(UNCAUSED, 't4')]), RANDOM, 0, 'the writes to t2 have acks=0'],
   ['an output whose random name resembles an input', dropsMails([FEEDER, randomTopic(UNCAUSED, 't3')]), RANDOM, 1, 'RISK refusedWithoutAck'],
-  ["a relay with a test's consumer, which needs no run without deliveries", never, { writers: [FEEDER, { ...OUTPUT, echoesInput: true }], readers: [BILLING, readerOf('bills', 't')] }, 0, 'covered 11 of 11 points in 9 runs'],
-  ['an output whose reader leaves without a commit, which needs none either', never, { readers: [BILLING, { ...OBSERVER, topic: 'bills' }] }, 0, 'covered 11 of 11 points in 9 runs'],
+  ["a relay with a test's consumer, which needs no run without deliveries", never, { writers: [FEEDER, { ...OUTPUT, echoesInput: true }], readers: [BILLING, readerOf('bills', 't')] }, 0, 'covered 12 of 12 points in 10 runs'],
+  ['an output whose reader leaves without a commit, which needs none either', never, { readers: [BILLING, { ...OBSERVER, topic: 'bills' }] }, 0, 'covered 12 of 12 points in 10 runs'],
   ["a second test's input before the first group's auto-commit", failsOwnInput, { ...PARALLEL, writers: [FEEDER, { ...MAILS, hasAcks: true }] }, 0, 'no bug found'],
   ['a monitor of an input and its output', breaksReader(1), MONITORED, 0, 'NOTE notIdempotent'],
   ['the handler beside that monitor', breaksReader(0), MONITORED, 1, 'client shop in group billing'],
@@ -276,30 +147,30 @@ it.each<[string, Script, Record<string, unknown>, number, string]>([
   ['a second stage that fails before its output', breaksReader(1), { ...LINGERING, writers: [FEEDER, OUTPUT, RECEIPTS] }, 1, 'RISK notIdempotent'],
   ['an output that a test also writes to', ignoresFailedBill, MIXED, 1, 'RISK sendErrorIgnored'],
   ['a producer with acks=0', never, { writers: [{ ...FEEDER, hasAcks: false }], readers: [] }, 0, 'a dropped connection, for the writes to orders'],
-  ['an accepted handler', (it) => isRepeat(it) && fails, { accept: ['notIdempotent'] }, 0, 'covered 11 of 11'],
-  ['a handler that a failed commit stops', (it) => it.kind === 'redeliver' && it.form?.timing !== 'retry' && { ...fails, fault: { mayHaveStopped: true } }, {}, 0, 'covered 11 of 11'],
+  ['an accepted handler', (it) => isRepeat(it) && fails, { accept: ['notIdempotent'] }, 0, 'covered 12 of 12'],
+  ['a handler that a failed commit stops', (it) => it.kind === 'redeliver' && it.form?.timing !== 'retry' && { ...fails, fault: { mayHaveStopped: true } }, {}, 0, 'covered 12 of 12'],
   ['a result that a second member loses', (it) => isVisit(it) && fails, {}, 1, 'RISK resultMissing'],
-  ['a test that ends before its commit', (it) => isVisit(it) && { ...fails, readers: [{ ...BILLING, isCaughtUp: false }] }, {}, 0, 'covered 10 of 11'],
+  ['a test that ends before its commit', (it) => isVisit(it) && { ...fails, readers: [{ ...BILLING, isCaughtUp: false }] }, {}, 0, 'covered 11 of 12'],
   ['that test, which misses an accepted loss', missesSkipped(), {}, 0, 'the finding is accepted'],
-  ['that test, with an accepted loss in another topic', missesSkipped({ topic: 'metrics' }), {}, 0, 'covered 10 of 11'],
-  ['that test, with an accepted loss in another group', missesSkipped({ group: 'metrics' }), {}, 0, 'covered 10 of 11'],
-  ['that test, with an accepted loss that needs no fault', missesSkipped(), { accepted: [RESET] }, 0, 'covered 10 of 11'],
-  ['an accepted loss in a test that bears no delay', (it) => it.kind === 'secondMember' && { ...fails, accepted: [RESET] }, {}, 0, 'covered 10 of 11'],
+  ['that test, with an accepted loss in another topic', missesSkipped({ topic: 'metrics' }), {}, 0, 'covered 11 of 12'],
+  ['that test, with an accepted loss in another group', missesSkipped({ group: 'metrics' }), {}, 0, 'covered 11 of 12'],
+  ['that test, with an accepted loss that needs no fault', missesSkipped(), { accepted: [RESET] }, 0, 'covered 11 of 12'],
+  ['an accepted loss in a test that bears no delay', (it) => it.kind === 'secondMember' && { ...fails, accepted: [RESET] }, {}, 0, 'covered 11 of 12'],
   ['a bug in the form after an accepted loss', (it) => it.form?.timing === 'immediate' ? isVisit(it) && fails : missesSkipped()(it), {}, 1, 'RISK resultMissing'],
   ['a test that misses an accepted write', (it) => it.kind === 'failWrite' && { ...fails, fault: { clientId: 'shop', reader: undefined }, accepted: [IGNORED] }, {}, 0, 'to bills: the finding is accepted'],
-  ['a test that bears no delay', (it) => it.kind === 'secondMember' && fails, {}, 0, 'covered 10 of 11'],
-  ['a test that bears a short delay', (it) => it.kind === 'secondMember' && it.form?.timing !== 'immediate' && fails, {}, 0, 'covered 11 of 11'],
+  ['a test that bears no delay', (it) => it.kind === 'secondMember' && fails, {}, 0, 'covered 11 of 12'],
+  ['a test that bears a short delay', (it) => it.kind === 'secondMember' && it.form?.timing !== 'immediate' && fails, {}, 0, 'covered 12 of 12'],
   ['a finding in an impatient test', (it) => it.kind === 'secondMember' && { ...fails, risk: 'commitNotOwned' }, {}, 1, 'RISK commitNotOwned'],
   ['a library that keeps revoked records', () => ({ risk: 'commitNotOwned' }), { readers: [{ ...BILLING, library: 'platformatic' }] }, 0, 'NOTE commitNotOwned'],
   ['a bug behind an impatient test', impatientThenBuggy, TWO_TESTS, 1, 'RISK notIdempotent: client shop in group mail'],
   ['a retried test with a new group', () => RENAMED, { kinds: ['redeliver'] }, 0, 'covered 0 of 1 point in 2 runs'],
   ['a retried test with the same group', (it) => isRepeat(it) && RESENT, {}, 0, 'the test runner may have retried'],
   ["a producer's own retry", (it) => it.form?.timing === 'retry' ? RESENT : { fault: { isIncomplete: true } }, { kinds: ['redeliver'] }, 0, 'covered 1 of 1'],
-  ["a producer's retry after a held acknowledgement", () => ({ ...RESENT, risk: 'storedTwice' }), {}, 0, 'covered 11 of 11'],
+  ["a producer's retry after a held acknowledgement", () => ({ ...RESENT, risk: 'storedTwice' }), {}, 0, 'covered 12 of 12'],
   ['a failed write whose fate is unknown', unknownFateIn('bills'), { kinds: ['failWrite'] }, 0, 'covered 0 of 3'],
   ['such a write to another topic', unknownFateIn('mails'), { kinds: ['failWrite'] }, 0, 'covered 3 of 3'],
-  ['a group that reads only dead letters', (it) => it.kind === 'failWrite' && { ...RENAMED, writers: [] }, {}, 0, 'covered 11 of 11'],
-  ['a group that reads only in a slow run', () => TWO_TESTS, {}, 0, 'covered 11 of 11'],
+  ['a group that reads only dead letters', (it) => it.kind === 'failWrite' && { ...RENAMED, writers: [] }, {}, 0, 'covered 12 of 12'],
+  ['a group that reads only in a slow run', () => TWO_TESTS, {}, 0, 'covered 12 of 12'],
   ['a finding in a control run', (it) => it.kind === 'killWorker' ? fails : { risk: 'restartSkipped' }, { worker: 'w', kinds: ['killWorker'] }, 1, 'To repeat it: killWorker'],
   ['a kind that never arrives', unreached, { failOn: ['untested'] }, 0, 'incomplete: a second member'],
   ['a named kind that never arrives', unreached, NAMED, 1, 'no point of secondMember'],
@@ -435,7 +306,7 @@ it('a finding in a failed control run fails the check', async () => {
 
 it('a failure that does not happen again is no finding', async () => {
   let count = 0;
-  expect(await judge(() => ++count === 1 && fails)).toMatchObject({
+  expect(await judge((it) => isRepeat(it) && ++count === 1 && fails)).toMatchObject({
     status: 0,
     text: expect.stringContaining('did not happen again'),
   });
@@ -488,10 +359,6 @@ it('finds the one group among 32 that a repeat breaks, without a run for each', 
   expect(plans.length).toBeLessThan(16);
 });
 
-const SIXTEEN = Array.from({ length: 16 }, (_, at) => readerOf('orders', `g${at}`));
-const hitCount = ({ targets }: ChaosPlan): number =>
-  targets![0]!.filter((it) => it.position > 0).length;
-
 it('looks first among the points that the fault has reached', async () => {
   const fault = (at: number) => ({ isIncomplete: at !== 11 });
   const { text, plans } = await judge(
@@ -502,13 +369,15 @@ it('looks first among the points that the fault has reached', async () => {
   expect(plans.map(hitCount)).toEqual([16, 1, 1, 1]);
 });
 
-it('goes on to the second half at once if the first one passes', async () => {
+it('goes on to the second half if the first one passes', async () => {
   const { text, plans } = await judge(
     (it) => isRepeat(it) && it.targets![0]![15]!.position > 0 && fails,
     { readers: SIXTEEN },
   );
   expect(text).toContain('RISK notIdempotent: client shop in group g15 ');
-  expect(new Set(plans.map(({ kind }) => kind))).toEqual(new Set(['redeliver']));
+  expect(new Set(kindsOf(plans).slice(kindsOf(plans).indexOf('slowAck') + 1))).toEqual(
+    new Set(['redeliver']),
+  );
 });
 
 it('tries the next form at all points before it has searched a form that no test bears', async () => {
@@ -555,6 +424,6 @@ it('covers no point whose failed run the budget has left unexplained', async () 
 
 it('does not call a point incomplete that has failed the check', async () => {
   const { text } = await judge(losesRows(), { ...RELAY, failOn: ['writeNotRetried'] });
-  expect(text).toContain('FAILED for at-least-once delivery: covered 4 of 4 points');
+  expect(text).toContain('FAILED for at-least-once delivery: covered 1 of 4 points');
   expect(text).not.toContain('incomplete:');
 });

@@ -18,6 +18,7 @@ it.each<[Fault, string, FaultForm, string[]]>([
   [{ type: 'withhold', durationMs: 0 }, 'secondMember', { stallMs: 0 }, []],
   [{ type: 'split', delayMs: 1500 }, 'redeliver', { splitMs: 1500 }, []],
   [{ type: 'refuse', count: 1, isSource: true }, 'failWrite', { variant: 0, isSource: true }, []],
+  [{ type: 'fetchError' }, 'rollingRestart', { failsFetch: true }, []],
   [{ type: 'outage' }, 'failWrite', { isRetriable: true }, []],
   [{ type: 'insert', value: 'empty' }, 'badRecord', { value: 'empty' }, ['insert']],
   [{ type: 'insert', value: 'valid' }, 'badRecord', { value: 'valid' }, []],

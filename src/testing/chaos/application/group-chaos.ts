@@ -13,7 +13,7 @@ import type { Membership } from '../../faults/events/event-targets.ts';
 import type { FaultRule } from '../../faults/fault-rule.ts';
 import { partitionsOf, type SeenRequest } from '../../faults/seen-request.ts';
 import type { ApplicationPlan } from '../../verdict/faults/chaos-kinds.ts';
-import { scopeOf, type Timing, timingOf } from '../../verdict/faults/fault.ts';
+import { STALL_MS, scopeOf, type Timing, timingOf } from '../../verdict/faults/fault.ts';
 import { ApplicationChaos } from './application-chaos.ts';
 
 /** A fault that begins at a later request delays the member's responses until the heartbeat instead. */
@@ -42,6 +42,7 @@ const ACK_WITHOUT_READER_MS = 1500;
 const ACK_MS_MAX = 7000;
 /** A pending fetch delays a rejoin, by up to 10 s in kafka-go. */
 const SHORT_FETCH_MS = 30;
+const RECOVERY_POLL_MS = 200;
 
 type AwaitedHeartbeat = { readonly delivery?: FaultRule; readonly onHeartbeat: () => unknown };
 
@@ -56,6 +57,9 @@ export abstract class GroupChaos extends ApplicationChaos {
   private readonly acksByConnection: WeakMap<object, string> = new WeakMap();
   /** Until when the fetches of each client id return quickly. */
   private readonly hurriedUntilMs: Map<string, number> = new Map();
+
+  /** The latest call of `watchRecovery` for each fault. */
+  private readonly recoveries: Map<string, object> = new Map();
 
   protected onRequest(seen: SeenRequest): Promise<unknown> | undefined {
     const { key } = seen.api;
@@ -105,6 +109,35 @@ export abstract class GroupChaos extends ApplicationChaos {
   /** Makes the member's next heartbeat wait for `onHeartbeat`. */
   protected atHeartbeat({ member }: Membership, onHeartbeat: () => unknown): void {
     this.awaited.set(member.memberId, { onHeartbeat });
+  }
+
+  /**
+   * Marks a planned fault with `isStalled` if the member keeps running, but commits nothing from now on. Only the time
+   * counts in which it has records to commit. A later call for the same fault starts again. Never rejects.
+   */
+  protected async watchRecovery(
+    plan: ApplicationPlan,
+    topic: string,
+    { group: { groupId }, member: { memberId } }: Membership,
+  ): Promise<void> {
+    if (this.context.aim === null || scopeOf(this.context.fault).isLater) return;
+    const { audit } = this.faults;
+    const before = audit.progressOf(groupId, topic);
+    this.recoveries.set(plan.id, before);
+    this.amend(plan, { isStalled: undefined });
+    let sinceMs = nowMs();
+    while (!this.isStopped && this.recoveries.get(plan.id) === before) {
+      const { committedCount, isCaughtUp } = audit.progressOf(groupId, topic);
+      const isPresent = audit.isPresent(groupId, memberId);
+      if (committedCount > before.committedCount) {
+        // The commit of a later test's consumer does not clear this one.
+        if (isPresent) this.amend(plan, { isStalled: undefined });
+        return;
+      }
+      if (isCaughtUp || !isPresent) sinceMs = nowMs();
+      else if (nowMs() - sinceMs >= STALL_MS) this.amend(plan, { isStalled: true });
+      await this.wait(RECOVERY_POLL_MS);
+    }
   }
 
   protected hurry({ clientId }: SeenRequest): void {

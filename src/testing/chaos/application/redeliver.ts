@@ -374,6 +374,7 @@ export class Redeliver extends GroupChaos {
     rewind.isEvicted =
       !rewind.isEager || VARIANTS.evicts[plan.variant] || this.timingOf(plan) === 'immediate';
     if (rewind.rejoinedAtMs === null) rewind.endsAtMs = nowMs() + SLOWED_MS_MAX;
+    void this.watchRecovery(plan, rewind.topic, rewind.membership);
     return this.faults.events.applyToGroup({
       kind: rewind.isEvicted ? 'evict' : 'rebalance',
       groupId,

@@ -23,6 +23,8 @@ import { SLOWED_MS_MAX, SLOWED_RESPONSE_MS } from './group-chaos.ts';
 
 const POLL_INTERVAL_MS = 100;
 const JOIN_MS_MAX = 2000;
+/** A member commits when it gives up its partitions, which does not show that it will resume. */
+const REVOCATION_MS = 1500;
 const LEAVE_TIMEOUT_MS = 5000;
 /** The application gets its partitions back at a heartbeat, which kafkajs sends after a fetch of up to 5 s. */
 const RETURN_MS = 5000;
@@ -77,7 +79,10 @@ export class SecondMember extends DeliveryChaos {
     const endSlowness = timing === 'immediate' ? () => {} : this.slowDown(membership);
     if (moment === 'read' && timing !== null && timing !== 'immediate')
       this.deliverAtHeartbeat(seen, topic, membership, () =>
-        this.untilJoined(groupId).then(endSlowness),
+        this.untilJoined(groupId).then(() => {
+          endSlowness();
+          void this.wait(REVOCATION_MS).then(() => this.watchRecovery(plan, topic, membership));
+        }),
       );
     else this.hurry(seen);
     let client: Client | undefined;
@@ -107,6 +112,7 @@ export class SecondMember extends DeliveryChaos {
     await Promise.allSettled([member?.close(LEAVE_TIMEOUT_MS)]);
     await client?.close();
     this.amend(plan, { isPending: undefined });
+    if (taken.length > 0) await this.watchRecovery(plan, topic, membership);
   }
 
   /** Waits briefly for the second member, because a heartbeat that overtakes it would learn of no rebalance. */

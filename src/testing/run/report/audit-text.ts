@@ -1,8 +1,8 @@
 /** Formats the report of an audit as text. */
 
-import { printableText } from '../../../base/text/printable-text.ts';
 import { formatCount, numberText } from '../../../broker/core/why/formatting.ts';
 import { isQuestion } from '../../verdict/findings/acceptance.ts';
+import { reportText } from './report-text.ts';
 import { findingText, type RunFinding, type Verdict } from './verdict.ts';
 
 /** The number of findings of one kind that the text lists. */
@@ -12,7 +12,7 @@ export function auditLines(verdict: Verdict): string[] {
   const { losses, risks, gaps } = verdict;
   return [
     ...findingLines([...losses, ...risks]),
-    ...gaps.map((gap) => `incomplete: ${printableText(gap)}`),
+    ...gaps.map((gap) => `incomplete: ${reportText(gap)}`),
     verdictLine(verdict),
   ];
 }
@@ -47,7 +47,7 @@ export function findingLines(findings: readonly RunFinding[]): string[] {
     const listed = ofKind.slice(0, LISTED_MAX);
     const omittedCount = ofKind.length - listed.length;
     return [
-      ...listed.map((it) => `${labelOf(it)} ${kind}: ${printableText(findingText(it))}`),
+      ...listed.map((it) => `${labelOf(it)} ${kind}: ${reportText(findingText(it))}`),
       ...(omittedCount > 0 ? [`  and ${omittedCount} more of this kind, which --json lists`] : []),
       ...new Set(
         listed

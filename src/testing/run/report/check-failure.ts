@@ -1,7 +1,8 @@
 /** Explains the run that has failed a check: its record, what happened to that, its faults, and its own output. */
-import { printableText } from '../../../base/text/printable-text.ts';
+
 import type { Trial } from '../../verdict/judge/trial.ts';
 import { type StoryRecord, storyOf } from './record-story.ts';
+import { reportText } from './report-text.ts';
 import { failureText, faultLines } from './seeds-text.ts';
 import { recordText, timelineLines } from './story-text.ts';
 import type { RunFinding } from './verdict.ts';
@@ -48,5 +49,5 @@ export function outputLines(output: readonly string[]): string[] {
 }
 
 function indented(lines: readonly string[]): string[] {
-  return lines.map((it) => `  ${printableText(it)}`);
+  return lines.map((it) => `  ${reportText(it)}`);
 }

@@ -1,22 +1,32 @@
 /** Lays out the report of a check as text, as test cases and as annotations. */
-import { printableText } from '../../../base/text/printable-text.ts';
+
 import { formatCount } from '../../../broker/core/why/formatting.ts';
 import type { CheckVerdict } from '../../verdict/judge/table.ts';
 import type { Trial } from '../../verdict/judge/trial.ts';
 import { findingLines } from './audit-text.ts';
 import { type CheckFailure, checkFailureLines, outputLines } from './check-failure.ts';
 import { doubtText, missText } from './check-text.ts';
-import { doubtLines, isInDoubt } from './doubt-text.ts';
+import { doubtExcerpts, isInDoubt } from './doubt-text.ts';
 import { type NeverTried, neverTriedLines } from './never-tried.ts';
 import type { PointResult } from './point-results.ts';
 import type { Job, Rendering } from './publish.ts';
+import { reportText } from './report-text.ts';
 import type { Check, RunFinding } from './verdict.ts';
+
+/** The length of a report without a bug, besides its notes, questions and quoted output. */
+const LINES_MAX = 10;
+const LIMITS =
+  'No check finds every bug: see "What it cannot find" in the manual (docs/testing/check.md).';
 
 export type CheckReport = {
   readonly verdict: CheckVerdict;
   readonly promise: 'at-least-once' | 'exactly-once';
   /** How far the check has come, and why no further. */
   readonly coverage: string;
+  /** The time of all runs. */
+  readonly durationMs: number;
+  /** Which kinds of faults the budget has left out, or null. */
+  readonly shortfall: string | null;
   readonly findings: readonly RunFinding[];
   readonly gaps: readonly string[];
   readonly results: readonly PointResult[];
@@ -30,21 +40,17 @@ export type CheckReport = {
 };
 
 export function renderCheck(report: CheckReport, { fails, failOnLines }: Job): Rendering {
-  const { verdict, findings, gaps, results, neverTried } = report;
+  const { verdict, findings, results } = report;
   const notes = findings.filter((it) => !it.fails);
   const explanation = explanationLines(report);
-  const remarks = [
-    ...findingLines(notes),
-    ...(report.red === null ? doubtLines(results) : []),
-    ...[...gaps.map((it) => `incomplete: ${it}`), ...neverTriedLines(neverTried)].map(
-      printableText,
-    ),
-  ];
-  const summary = `odradek check: ${verdictText(report)}: ${report.coverage}${doubtsText(report)}`;
+  const remarks = [...findingLines(notes), ...remarkLines(report, failOnLines.length)];
+  const ending = `${doubtsText(report)}${report.shortfall === null ? '' : `; ${report.shortfall}`}`;
+  const summary = `odradek check: ${verdictText(report)}: ${report.coverage}${ending}`;
   const whole: Check = {
     title: verdictText(report),
     text: [summary, ...explanation].join('\n'),
     fails,
+    durationMs: report.durationMs,
     ...(verdict === 'noBugFound' && { level: 'passed' }),
   };
   return {
@@ -57,9 +63,29 @@ export function renderCheck(report: CheckReport, { fails, failOnLines }: Job): R
   };
 }
 
+/** Returns what the runs have left open, in the lines that remain beside the verdict and `takenCount` others. */
+function remarkLines(
+  { red, results, gaps, neverTried }: CheckReport,
+  takenCount: number,
+): string[] {
+  const doubts = red === null ? doubtExcerpts(results) : [];
+  const limits = neverTried.length === 0 ? [] : [LIMITS];
+  const open = [...neverTriedLines(neverTried), ...gaps.map((it) => `incomplete: ${it}`)];
+  const room = LINES_MAX - 1 - takenCount - doubts.length - limits.length;
+  const shown = open.length > room ? open.slice(0, room - 1) : open;
+  const omitted = open.length - shown.length;
+  return [
+    ...doubts.flat(),
+    ...shown.map(reportText),
+    ...(omitted > 0 ? [`incomplete: ${omitted} more gaps, which --json lists`] : []),
+    ...limits,
+  ];
+}
+
 function verdictText({ verdict, promise }: CheckReport): string {
   return {
     noBugFound: 'no bug found',
+    incomplete: 'INCOMPLETE',
     failed: `FAILED for ${promise} delivery`,
     notTested: 'NOT TESTED',
     interrupted: 'INTERRUPTED',
@@ -68,7 +94,7 @@ function verdictText({ verdict, promise }: CheckReport): string {
 
 function doubtsText({ verdict, results }: CheckReport): string {
   const { length } = results.filter(isInDoubt);
-  return verdict === 'noBugFound' && length > 0
+  return (verdict === 'noBugFound' || verdict === 'incomplete') && length > 0
     ? `, but the tests failed or the consumer stopped at ${formatCount(length, 'point')}`
     : '';
 }

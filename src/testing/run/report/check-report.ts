@@ -1,6 +1,6 @@
 /** Publishes the verdict of `odradek run --check`, and what it has covered. */
+
 import { groupBy } from '../../../base/collections/maps.ts';
-import { printableText } from '../../../base/text/printable-text.ts';
 import { durationText, formatCount, formatList } from '../../../broker/core/why/formatting.ts';
 import type { ChaosKind } from '../../verdict/faults/chaos-kinds.ts';
 import { yesIf } from '../../verdict/judge/facts.ts';
@@ -19,6 +19,7 @@ import type { DistinctFindings } from './distinct-findings.ts';
 import { findNeverTried } from './never-tried.ts';
 import { pointResults, type SettledAttempt } from './point-results.ts';
 import { publish } from './publish.ts';
+import { reportText } from './report-text.ts';
 import { failureText } from './seeds-text.ts';
 import type { RunFinding } from './verdict.ts';
 
@@ -58,33 +59,31 @@ export function publishCheck(
   const results = pointResults(states, result.attempts, baseline.scenes, failing);
   const untested = isComplete ? findUntested(points, check.namedKinds) : first.untested;
   const command = red && check.commandOf(kindsToRepeat(result));
-  const gaps = (ofScene: (scene: Scene) => string[]): string[] => [
+  const gaps = (ofScene: (scene: Scene) => string[], budgetMs: number | null): string[] => [
     ...found.gaps,
     ...new Set(baseline.scenes.flatMap(ofScene)),
-    ...pointGaps(points, isComplete ? check.budgetMs : null),
+    ...pointGaps(points, budgetMs),
   ];
-  const runs = trials.map(({ inject, exitStatus, durationMs, faults }) => ({
-    inject,
-    exitStatus,
-    durationMs,
-    faults,
-  }));
+  const untriedKinds = findUntriedKinds(result);
   const verdict = judge({
     subject: 'check',
     red: yesIf(red !== null),
     ending: interruption !== null ? 'interrupted' : failure === null ? 'finished' : 'broken',
     covered: yesIf(untested === null),
+    tried: yesIf(untriedKinds.length === 0),
   }).reason as CheckVerdict;
   const stop = red === null ? '' : ', and stopped at the first failure';
   const reason = failure ?? untested;
-  const ending = reason === null ? stop : `; ${printableText(reason)}`;
+  const ending = reason === null ? stop : `; ${reportText(reason)}`;
   const report: CheckReport = {
     verdict,
     promise: check.isExactlyOnce ? 'exactly-once' : 'at-least-once',
     coverage: `covered ${coverageText(states)} in ${formatCount(trials.length, 'run')}${ending}`,
+    durationMs: trials.reduce((sum, it) => sum + it.durationMs, 0),
+    shortfall: isComplete ? shortfallText(untriedKinds, check.budgetMs) : null,
     findings: [...found.losses, ...found.risks],
-    // The list of what was never tried names the observers.
-    gaps: gaps(sceneGaps),
+    // The list of what was never tried names the observers, and the points for which the budget had no time.
+    gaps: gaps(sceneGaps, null),
     results,
     neverTried: isComplete ? findNeverTried(baseline.scenes, results, check.kinds) : [],
     red: red && { trial: red, failure: explainRun(red, failing), command: command! },
@@ -92,11 +91,13 @@ export function publishCheck(
   const json = {
     ...(red ?? first).audit,
     ...found,
-    gaps: gaps((it) => [...sceneGaps(it), ...observerGaps(it)]),
+    gaps: gaps((it) => [...sceneGaps(it), ...observerGaps(it)], isComplete ? check.budgetMs : null),
     untested,
-    chaos: { points, command, runs },
+    chaos: { points, command, runs: trials.map(listedRun) },
     check: {
-      verdict,
+      // This value is older than `untriedKinds`, and programs match on it.
+      verdict: verdict === 'incomplete' ? 'noBugFound' : verdict,
+      untriedKinds,
       outcomes: results.map(({ outcome }) => outcome),
       neverTried: report.neverTried,
       failure: report.red?.failure ?? null,
@@ -114,6 +115,21 @@ export function publishCheck(
 function listed(state: PointState): ListedPoint {
   const { kind, title, place } = state.point;
   return { kind, title, place, isCovered: state.isCovered, reason: missText(state) };
+}
+
+function listedRun({ inject, exitStatus, durationMs, faults }: Trial): object {
+  return { inject, exitStatus, durationMs, faults };
+}
+
+function findUntriedKinds({ states, attempts }: CheckResult): ChaosKind[] {
+  const tried = attempts.map(({ points }) => points[0]!.kind);
+  return [...new Set(states.map(({ point }) => point.kind))].filter((it) => !tried.includes(it));
+}
+
+function shortfallText(untried: readonly ChaosKind[], budgetMs: number): string | null {
+  if (untried.length === 0) return null;
+  const cause = `--budget ${durationText(budgetMs)} left no time for ${untried.join(', ')}`;
+  return `the check is incomplete, because ${cause}: check one short test`;
 }
 
 function kindsToRepeat({ triedKind: inject, baseline }: CheckResult): ChaosKind[] {
@@ -161,7 +177,7 @@ function observerGaps(scene: Scene): string[] {
   });
 }
 
-/** `budgetMs` is null if something else has ended the check early. */
+/** Without `budgetMs`, the points that no run has tried are left out. */
 function pointGaps(points: readonly ListedPoint[], budgetMs: number | null): string[] {
   const untried = budgetMs === null ? null : `not tried within --budget ${durationText(budgetMs)}`;
   const byCause = new Map<string, ListedPoint[]>();

@@ -24,7 +24,8 @@ const POINT_TEXTS: Readonly<Partial<Record<Reason, string>>> = {
   notReached: 'the fault did not reach the application',
   retried:
     'inconclusive: the run had more input or more consumers than without faults, ' +
-    'so the test runner may have retried a failed test: turn its retries off',
+    'so the test runner may have retried a failed test, or a test sends until it sees a result',
+  capped: 'inconclusive: the run was ended at its cap: check fewer tests, or raise --budget',
   unhandled: 'the client fetched the repeat, but nothing shows that the application handled it',
   partial:
     'some records were not repeated, because they arrived during another repeat, or after the last one',
@@ -50,6 +51,8 @@ const FAILURE_REMARKS: Readonly<Partial<Record<Reason, string>>> = {
   fixedCount: ', perhaps because the test takes a fixed number of records',
   impatient: ', but the delay or the rebalance alone can explain that',
   stuck: ', which a valid record in its place does not explain',
+  noRecovery: ', although it waits 15 s for late records',
+  shortWait: ', and the group stopped committing, but the tests do not wait 15 s for it',
   movedOn:
     ', but the group committed records behind the bad one, so the test may only count or reject that record',
   failedAtOnce:
@@ -113,7 +116,7 @@ export function progressLine(
     const timing = timingOf(next);
     // Only the last form reports that a fault did not arrive.
     if (progress.type === 'missed' && progress.miss.reason === 'notReached') parts.pop();
-    parts.push(`trying again ${timing ? TIMING_TEXTS[timing] : 'in another form'}`);
+    parts.push(`trying again ${timing ? TIMING_TEXTS[timing] : 'later'}`);
   }
   return `[${coverageText(states)}] ${title}, for ${places}: ${parts.join('; ')}`;
 }

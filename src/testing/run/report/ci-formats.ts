@@ -1,10 +1,12 @@
 /** Formats a report as JUnit XML, and for GitHub Actions. Client ids and group ids are arbitrary text. */
 
-import { printableText } from '../../../base/text/printable-text.ts';
+import { reportText } from './report-text.ts';
 import type { Check } from './verdict.ts';
 
 /** GitHub limits a job summary to 1 MiB, and shows few annotations. */
 const GITHUB_CHECKS_MAX = 100;
+/** GitHub keeps 4,096 characters of an annotation. */
+const ANNOTATION_LENGTH_MAX = 4000;
 
 /** A warning is a skipped test, which CI systems show without turning red. */
 export function junitXml(
@@ -15,19 +17,22 @@ export function junitXml(
   const failureCount = checks.filter(({ fails }) => fails).length;
   const skippedCount = checks.filter(({ fails, level }) => !fails && level !== 'passed').length;
   const counts = `tests="${checks.length || 1}" failures="${failureCount}" errors="0" skipped="${skippedCount}"`;
-  const cases = checks.map(({ title, text, fails, level }, at) => {
+  const total = timeOf(checks.reduce((sum, { durationMs = 0 }) => sum + durationMs, 0));
+  const cases = checks.map(({ title, text, fails, level, durationMs = 0 }, at) => {
     const tag = fails ? 'failure' : 'skipped';
     const result =
       level === 'passed'
         ? ''
         : `<${tag} message="${markup(text.split('\n')[0]!)}">${markup(text)}</${tag}>`;
-    return `    <testcase classname="odradek" name="${at + 1}: ${markup(title)}">${result}</testcase>`;
+    return `    <testcase classname="odradek" ${timeOf(durationMs)} name="${at + 1}: ${markup(title)}">${result}</testcase>`;
   });
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
-    '<testsuites>',
-    `  <testsuite name="${suite}" ${counts}>`,
-    ...(cases.length > 0 ? cases : ['    <testcase classname="odradek" name="no loss, no risk"/>']),
+    `<testsuites ${total}>`,
+    `  <testsuite name="${suite}" ${counts} ${total}>`,
+    ...(cases.length > 0
+      ? cases
+      : ['    <testcase classname="odradek" name="no loss, no risk" time="0"/>']),
     `    <system-out>${markup(summary)}</system-out>`,
     '  </testsuite>',
     '</testsuites>\n',
@@ -37,8 +42,8 @@ export function junitXml(
 export function gitHubAnnotations(checks: readonly Check[]): string[] {
   return mostImportant(checks).map(({ title, text, fails, level }) => {
     const command = fails ? 'error' : level === 'note' ? 'notice' : 'warning';
-    const property = `Odradek: ${title}`.replace(/[%:,\p{Cc}]/gu, encodeURIComponent);
-    return `::${command} title=${property}::${printableLines(text).replace(/[%\n]/g, encodeURIComponent)}`;
+    const property = reportText(`Odradek: ${title}`).replace(/[%:,\p{Cc}]/gu, encodeURIComponent);
+    return `::${command} title=${property}::${shortened(printableLines(text)).replace(/[%\n]/g, encodeURIComponent)}`;
   });
 }
 
@@ -69,12 +74,23 @@ export function gitHubSummary(
   ].join('\n');
 }
 
+function timeOf(durationMs: number): string {
+  return `time="${durationMs / 1000}"`;
+}
+
+/** Cuts the middle out of a long text, because it begins with the finding, and ends with the command that repeats it. */
+function shortened(text: string): string {
+  if (text.length <= ANNOTATION_LENGTH_MAX) return text;
+  const last = text.slice(text.lastIndexOf('\n') + 1).slice(-ANNOTATION_LENGTH_MAX / 2);
+  return `${text.slice(0, ANNOTATION_LENGTH_MAX - last.length)}…\n${last}`;
+}
+
 function mostImportant(checks: readonly Check[]): Check[] {
   return checks.toSorted((a, b) => Number(b.fails) - Number(a.fails)).slice(0, GITHUB_CHECKS_MAX);
 }
 
 function printableLines(text: string): string {
-  return text.split('\n').map(printableText).join('\n');
+  return text.split('\n').map(reportText).join('\n');
 }
 
 /** Escapes text for XML and HTML, and replaces the characters that XML forbids. */

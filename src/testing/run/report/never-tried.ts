@@ -1,5 +1,4 @@
 /** Lists what a check without a finding has not shown about this application, by group or topic, and how to try it. */
-import { groupBy } from '../../../base/collections/maps.ts';
 import { formatList } from '../../../broker/core/why/formatting.ts';
 import type { ChaosKind } from '../../verdict/faults/chaos-kinds.ts';
 import { scopeOf } from '../../verdict/faults/fault.ts';
@@ -28,8 +27,18 @@ type Gap = Pick<NeverTried, 'id' | 'advice'> & {
   readonly places: (shown: Shown) => readonly string[];
 };
 
-/** The gaps that the options have caused. The text does not list their places. */
-const OF_WHOLE_CHECK: readonly string[] = ['budget', 'otherKinds'];
+/**
+ * The gaps that the text lists. The others repeat a line of an uncovered point, or concern every program, so only `--json`
+ * and the manual have them.
+ */
+const LISTED: readonly string[] = [
+  'noCommit',
+  'readsOutput',
+  'restart',
+  'budget',
+  'inputRetry',
+  'comparison',
+];
 
 /** What the runs point to comes first. The rest is out of a check's reach in every application of that shape. */
 const GAPS: readonly Gap[] = [
@@ -89,7 +98,7 @@ const GAPS: readonly Gap[] = [
     id: 'budget',
     what: 'The faults for which the budget had no time left',
     places: ({ results }) => placesOf(results.filter(({ outcome }) => outcome === 'untried')),
-    advice: 'raise --budget, or check fewer tests at a time',
+    advice: 'check one short test, or raise --budget',
   },
   {
     id: 'repeat',
@@ -192,7 +201,12 @@ const GAPS: readonly Gap[] = [
   {
     id: 'readError',
     what: "An error that reaches the consumer's poll loop, as when a broker restarts",
-    places: (it) => groupPlaces(handlers(it)),
+    places: (it) =>
+      groupPlaces(
+        handlers(it).filter(
+          lacksPoint(it, 'rollingRestart', ({ forms }) => forms[0]!.type === 'fetchError'),
+        ),
+      ),
     advice: 'run --chaos --runs 10 in place of --check, or fail a Fetch request in a test',
   },
   {
@@ -231,30 +245,13 @@ export function findNeverTried(
   })).filter(({ places }) => places.length > 0);
 }
 
-/** A gap stands under the heading of the widest gap that includes its places, so that no two headings overlap. */
 export function neverTriedLines(gaps: readonly NeverTried[]): string[] {
-  const general = gaps.filter(({ id }) => OF_WHOLE_CHECK.includes(id));
-  const local = gaps.filter((it) => !general.includes(it));
-  const widestFirst = local.toSorted((a, b) => b.places.length - a.places.length);
-  const byWidest = groupBy(
-    local,
-    ({ places }) =>
-      widestFirst.find((wide) => places.every((it) => wide.places.includes(it)))!.places,
-  );
-  const entry = ({ what, advice }: NeverTried, only: string = ''): string[] => [
-    `- ${what}${only}`,
-    `    try: ${advice}`,
-  ];
-  return [
-    ...[...byWidest].flatMap(([places, own]) => [
-      `Never tried, for ${formatList(places)}:`,
-      ...own.flatMap((it) =>
-        entry(it, it.places.length < places.length ? ` (only for ${formatList(it.places)})` : ''),
-      ),
-    ]),
-    ...(general.length === 0 ? [] : ['Never tried, for the whole check:']),
-    ...general.flatMap((it) => entry(it)),
-  ];
+  return gaps
+    .filter(({ id }) => LISTED.includes(id))
+    .map(({ id, what, places, advice }) => {
+      const where = id === 'budget' ? '' : `, for ${formatList(places)}`;
+      return `never tried${where}: ${what[0]!.toLowerCase()}${what.slice(1)}. Try: ${advice}`;
+    });
 }
 
 function handlers(scene: Scene): Reader[] {

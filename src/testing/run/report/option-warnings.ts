@@ -12,8 +12,9 @@ const NEEDED_FAULTS: readonly (readonly [AuditKind, string, ChaosKind])[] = [
   ['commitNotOwned', 'is unlikely', 'secondMember'],
 ];
 
-const NEEDED_CHECK_FAULTS: readonly (readonly [AuditKind, ChaosKind])[] = [
-  ['consumerStuck', 'badRecord'],
+/** Any of the faults suffices. */
+const NEEDED_CHECK_FAULTS: readonly (readonly [AuditKind, ...ChaosKind[]])[] = [
+  ['consumerStuck', 'badRecord', 'redeliver', 'secondMember', 'rollingRestart'],
   ['writeNotRetried', 'failWrite'],
 ];
 
@@ -53,9 +54,13 @@ export function failOnWarnings(
     warnings.push(
       '--fail-on outputMissing: this finding cannot occur without --expect-keys or --expect-values',
     );
-  for (const [kind, fault] of isCheck ? NEEDED_CHECK_FAULTS : [])
-    if (failOn.includes(kind) && !injected.includes(fault))
-      warnings.push(`--fail-on ${kind}: this finding cannot occur without --inject ${fault}`);
+  for (const [kind, ...faults] of isCheck ? NEEDED_CHECK_FAULTS : [])
+    if (failOn.includes(kind) && !faults.some((it) => injected.includes(it)))
+      warnings.push(
+        `--fail-on ${kind}: this finding cannot occur without --inject ${faults.join(' or ')}`,
+      );
+  if (failOn.includes('incomplete') && !isCheck)
+    warnings.push('--fail-on incomplete: this result cannot occur without --check');
   for (const kind of isCheck ? [] : CHECK_KINDS)
     if (failOn.includes(kind))
       warnings.push(`--fail-on ${kind}: this finding cannot occur without --check`);

@@ -1,14 +1,15 @@
 /** Writes the report in the formats that the options ask for. */
+
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { messageOf } from '../../../base/error-message.ts';
-import { printableText } from '../../../base/text/printable-text.ts';
 import { UserError } from '../../../base/user-error.ts';
 import type { ChaosKind } from '../../verdict/faults/chaos-kinds.ts';
 import type { AuditSettings, Printer } from '../run-settings.ts';
 import { auditLines, verdictLine } from './audit-text.ts';
 import { gitHubAnnotations, gitHubSummary, junitXml } from './ci-formats.ts';
 import { acceptWarnings, failOnWarnings } from './option-warnings.ts';
+import { reportText } from './report-text.ts';
 import { type Check, checksOf, type Verdict } from './verdict.ts';
 
 /** Whether the job fails, and the line that says so if only `--fail-on` makes it fail. */
@@ -94,7 +95,7 @@ export async function publish(
 }
 
 function warn(printer: Printer, warnings: readonly string[]): void {
-  for (const warning of warnings) printer.note(`odradek: ${printableText(warning)}`);
+  for (const warning of warnings) printer.note(`odradek: ${reportText(warning)}`);
 }
 
 function write(file: string, text: string, flag: 'w' | 'a'): void {

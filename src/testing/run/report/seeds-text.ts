@@ -1,10 +1,10 @@
 /** Puts the runs of `odradek run --chaos` into words. */
 
-import { printableText } from '../../../base/text/printable-text.ts';
 import { durationText, formatCount } from '../../../broker/core/why/formatting.ts';
 import type { SeedTrial } from '../../verdict/judge/outcome.ts';
 import type { Trial } from '../../verdict/judge/trial.ts';
 import { statusText } from '../foreground-command.ts';
+import { reportText } from './report-text.ts';
 import { runName } from './verdict.ts';
 
 /** The failure that a report explains. */
@@ -61,7 +61,7 @@ export function failureText({ exitStatus, timedOut, durationMs, problem }: Trial
 }
 
 export function faultLines({ faults }: Pick<SeedTrial, 'faults'>): string[] {
-  return faults.map(({ text }) => `  ${printableText(text)}`);
+  return faults.map(({ text }) => `  ${reportText(text)}`);
 }
 
 export function failureLines(failure: Failure): string[] {

@@ -18,6 +18,7 @@ export type Verdict = AuditReport & {
   readonly untested: string | null;
   /** Under chaos, the findings are those of all runs, and the record counts are those of the worst one. */
   readonly chaos?: { readonly runs: readonly unknown[] };
+  readonly check?: { readonly untriedKinds: readonly ChaosKind[] };
 };
 
 /** One entry of a report for a CI system. */
@@ -27,6 +28,8 @@ export type Check = {
   readonly fails: boolean;
   /** Without this field, an entry that does not fail the job is a warning, and a skipped test. */
   readonly level?: 'passed' | 'note';
+  /** Default: 0, for an entry that has no run of its own. */
+  readonly durationMs?: number;
 };
 
 export function isFailing(
@@ -51,10 +54,12 @@ export function findingText(finding: RunFinding): string {
 
 /** `failure` describes a run that has failed for another reason than a finding. */
 export function checksOf(
-  { losses, risks, gaps, untested }: Verdict,
+  { losses, risks, gaps, untested, check }: Verdict,
   failure: string | null,
   failOn: readonly string[],
 ): Check[] {
+  // A check that has tested nothing is incomplete too.
+  const isShort = check !== undefined && (check.untriedKinds.length > 0 || untested !== null);
   return [
     ...[...losses, ...risks].map((it) => ({
       title: `${it.severity} ${it.kind} in ${it.topic}-${it.partition}`,
@@ -65,6 +70,9 @@ export function checksOf(
     ...(untested === null
       ? []
       : [{ title: 'not tested', text: untested, fails: failOn.includes('untested') }]),
+    ...(isShort
+      ? [{ title: 'incomplete check', text: '', fails: failOn.includes('incomplete') }]
+      : []),
     ...gaps.map((text) => ({ title: 'incomplete', text, fails: false })),
   ];
 }

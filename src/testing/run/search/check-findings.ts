@@ -5,7 +5,7 @@ import { yesIf } from '../../verdict/judge/facts.ts';
 import { optionFor, surveyFinding } from '../../verdict/judge/survey.ts';
 import { judge, type Verdict } from '../../verdict/judge/table.ts';
 import type { Trial } from '../../verdict/judge/trial.ts';
-import { repeatedOutputs } from '../../verdict/rules/comparison-rules.ts';
+import { oneBehindFindings, repeatedOutputs } from '../../verdict/rules/comparison-rules.ts';
 import { DistinctFindings } from '../report/distinct-findings.ts';
 import type { Runs } from './runs.ts';
 
@@ -29,6 +29,9 @@ export class CheckFindings {
       const { verdict } = judge(surveyFinding(this.runs, trial, it));
       if (verdict !== 'pass') this.add(trial, it, verdict);
     }
+    if (inject === null && !audit.risks.some(({ kind }) => kind === 'commitBehind'))
+      for (const it of oneBehindFindings(baseline))
+        this.add(trial, it, judge({ subject: 'oneBehind' }).verdict);
   }
 
   /** Adds a finding with the verdict that it has without any option. */

@@ -1,49 +1,43 @@
 /** `odradek run --check`: plans faults from a run without any, and tries each until one breaks the application's promise. */
 
 import { messageOf } from '../../../base/error-message.ts';
-import { printableText } from '../../../base/text/printable-text.ts';
 import { durationText, formatCount } from '../../../broker/core/why/formatting.ts';
 import { nowMs } from '../../../platform/real-time.ts';
 import type { ChaosKind } from '../../verdict/faults/chaos-kinds.ts';
 import { type Fault, kindOf } from '../../verdict/faults/fault.ts';
 import {
-  findCopiedOutputs,
-  findReachedObserver,
   findRefusedWriter,
-  findSuspect,
-  mayHaveChangedBatches,
-  signBesideCopies,
+  hasStalled,
+  hasUntriedRepeats,
   signOfBadRecord,
   surveyFinding,
   surveyPoint,
-  surveyPointFailure,
   surveyRun,
 } from '../../verdict/judge/survey.ts';
-import { judge, type Row } from '../../verdict/judge/table.ts';
-import { faultAt, hasArrived, hasCommandFailed, type Trial } from '../../verdict/judge/trial.ts';
+import { judge } from '../../verdict/judge/table.ts';
+import { faultAt, hasCommandFailed, type Trial } from '../../verdict/judge/trial.ts';
 import { Baseline } from '../../verdict/model/baseline.ts';
 import { mayMistakeInput, withoutFalseInputs } from '../../verdict/model/roles.ts';
-import type { Reader } from '../../verdict/model/traffic.ts';
-import {
-  abandonedWriteFinding,
-  failedCommandFinding,
-} from '../../verdict/rules/comparison-rules.ts';
+import { abandonedWriteFinding } from '../../verdict/rules/comparison-rules.ts';
 import { type Attempt, type Miss, PointQueue } from '../../verdict/search/point-queue.ts';
-import { type Point, planPoints, readerSites } from '../../verdict/search/points.ts';
+import { type Point, planPoints } from '../../verdict/search/points.ts';
 import type { ExitStatus } from '../foreground-command.ts';
 import { publishCheck } from '../report/check-report.ts';
-import { endingText, failureDetail, missOf, progressLine } from '../report/check-text.ts';
+import { endingText, missOf, progressLine } from '../report/check-text.ts';
 import { type Progress, pointResults, type SettledAttempt } from '../report/point-results.ts';
 import { beginReport } from '../report/publish.ts';
+import { reportText } from '../report/report-text.ts';
 import type { CampaignSettings, CheckSettings } from '../run-settings.ts';
 import { CheckFindings } from './check-findings.ts';
-import { dependsOnBatches, explainFailure, runControls, toleratesCopies } from './controls.ts';
+import { explainPoint } from './explain-point.ts';
 import { InterruptedError } from './run-once.ts';
-import { MARGIN_PER_POINT_MS, Runs, type Site, type Step } from './runs.ts';
+import { MARGIN_PER_POINT_MS, Runs, type Step } from './runs.ts';
 import { type Plan, search } from './search.ts';
 
 /** A failed run is slow if it takes twice as long as the first, and this much more. A test has then usually timed out. */
 const SLOW_MARGIN_MS = 10_000;
+/** The part of the budget that one run with many points may take. */
+const CAP_SHARE = 1 / 3;
 /** Records that are withheld for this long arrive in no run. */
 const STARVATION_MS = 24 * 3_600_000;
 
@@ -52,7 +46,8 @@ type PointStep = Step & { readonly attempt: Attempt | null };
 
 export function runCheck(settings: CampaignSettings, check: CheckSettings): Promise<ExitStatus> {
   beginReport(settings.audit, settings.printer, check.kinds, true);
-  const runs = new Runs(settings, check.isExactlyOnce ? 'exactlyOnce' : 'atLeastOnce');
+  const mode = check.isExactlyOnce ? 'exactlyOnce' : 'atLeastOnce';
+  const runs = new Runs(settings, mode, Math.ceil(check.budgetMs * CAP_SHARE));
   return search(runs, new PointPlan(runs, settings, check));
 }
 
@@ -68,6 +63,10 @@ class PointPlan implements Plan<PointStep> {
   private firstMs: number = 0;
   /** The kind of the latest attempt. Its control run may have another. */
   private triedKind: ChaosKind | null = null;
+  /** Whether the budget had time for a fault after the first run. The run without deliveries does not take that away. */
+  private isFaultDue: boolean = false;
+  /** The failed writes that were tried before any run had shown that their writer is an output. */
+  private readonly unsure: Attempt[] = [];
   private isPublished: boolean = false;
 
   constructor(runs: Runs, settings: CampaignSettings, check: CheckSettings) {
@@ -81,6 +80,7 @@ class PointPlan implements Plan<PointStep> {
     if (this.runs.trials.length === 0) return { attempt: null, chaos: null, isShown: true };
     const attempt = this.mayGoOn() ? this.queue.take() : undefined;
     if (attempt === undefined) return undefined;
+    this.isFaultDue = false;
     this.triedKind = kindOf(attempt.form);
     const chaos = { fault: attempt.form, sites: attempt.points };
     return { attempt, chaos, isShown: this.check.namedKinds.length > 0 };
@@ -96,6 +96,7 @@ class PointPlan implements Plan<PointStep> {
     const progress = isJudged ? this.cover(attempt, trial) : await this.investigate(attempt, trial);
     const shown: Progress = this.findings.red === null ? progress : { type: 'failed' };
     this.attempts.push({ ...attempt, points, trial, progress: shown });
+    this.repeatUnsureWrites(attempt);
     const results = pointResults(this.queue.results(), this.attempts, this.runs.baseline.scenes);
     this.note(progressLine(results, points, shown, this.queue.nextFormOf(points[0]!)));
   }
@@ -113,9 +114,8 @@ class PointPlan implements Plan<PointStep> {
   }
 
   private mayGoOn(): boolean {
-    return (
-      this.findings.red === null && nowMs() + this.firstMs <= this.startMs + this.check.budgetMs
-    );
+    const hasTime = nowMs() + this.firstMs <= this.startMs + this.check.budgetMs;
+    return this.findings.red === null && (hasTime || this.isFaultDue);
   }
 
   private async planFrom(first: Trial): Promise<void> {
@@ -126,7 +126,8 @@ class PointPlan implements Plan<PointStep> {
     const isInDoubt =
       !runs.application.hasWorker &&
       runs.baseline.scenes.some((it) => mayMistakeInput(it, it.outputs));
-    if (this.mayGoOn() && isInDoubt) await this.runWithoutDeliveries(first);
+    this.isFaultDue = this.mayGoOn();
+    if (this.isFaultDue && isInDoubt) await this.runWithoutDeliveries(first);
     const points = planPoints(runs.baseline.scenes).filter(({ kind }) =>
       check.kinds.includes(kind),
     );
@@ -171,6 +172,23 @@ class PointPlan implements Plan<PointStep> {
     }
   }
 
+  /** Failed writes come first, so a repeat may reveal an output only afterwards. The audit then judges it more strictly. */
+  private repeatUnsureWrites(attempt: Attempt): void {
+    const { baseline } = this.runs;
+    const isOutput = ({ broker, index }: Point): boolean =>
+      baseline.isOutput(broker, baseline.scenes[broker]!.writers[index]!);
+    for (const it of this.unsure) {
+      this.queue.repeat({ ...it, points: it.points.filter(isOutput) });
+      it.points = it.points.filter((point) => !isOutput(point));
+    }
+    if (kindOf(attempt.form) !== 'failWrite') return;
+    const isListed = (point: Point): boolean => this.unsure.some((it) => it.points.includes(point));
+    this.unsure.push({
+      ...attempt,
+      points: attempt.points.filter((it) => !isOutput(it) && !isListed(it)),
+    });
+  }
+
   /** Notes which points a run has covered whose end needs no explanation. */
   private cover(attempt: Attempt, trial: Trial): Progress {
     const { points, form } = attempt;
@@ -210,31 +228,39 @@ class PointPlan implements Plan<PointStep> {
 
   /** Narrows a failed run to one point, and then finds out who is to blame. */
   private async investigate(attempt: Attempt, trial: Trial): Promise<Progress> {
-    const { queue } = this;
+    const { queue, runs } = this;
     const { points } = attempt;
     const suspects = points.filter((it) => {
       const fault = faultAt(it, trial);
       return fault !== undefined && !fault.isIncomplete;
     });
-    if (points.length > 1 && suspects.length > 0) {
-      const slowMs = 2 * this.runs.trials[0]!.durationMs + SLOW_MARGIN_MS;
-      // The broker sees which group a bad record has stopped, so that search is short.
-      const stuck = suspects.find(
-        (it) => it.kind === 'badRecord' && signOfBadRecord(this.runs, it, trial) === 'stuck',
-      );
-      if (stuck !== undefined) queue.split(attempt, [stuck], false);
-      else queue.split(attempt, suspects, trial.timedOut || trial.durationMs > slowMs);
+    // The broker sees which group has stopped, so that search is short.
+    const stuck = points.find(
+      (it) =>
+        hasStalled(runs, it, trial) ||
+        (it.kind === 'badRecord' &&
+          suspects.includes(it) &&
+          signOfBadRecord(runs, it, trial) === 'stuck'),
+    );
+    if (points.length > 1 && (suspects.length > 0 || stuck !== undefined)) {
+      const slowMs = 2 * runs.trials[0]!.durationMs + SLOW_MARGIN_MS;
+      const isSlow = trial.timedOut || trial.durationMs > slowMs;
+      if (stuck !== undefined) queue.split(attempt, [stuck], 'seen');
+      else queue.split(attempt, suspects, isSlow ? 'slow' : 'quick');
       return { type: 'split' };
     }
-    const [{ verdict, reason }, observer] = await this.blame(attempt, trial);
-    if (verdict === 'fail' || verdict === 'note') {
-      const detail = failureDetail(reason, trial, observer);
-      this.findings.add(
-        trial,
-        failedCommandFinding(trial, findSuspect(this.runs, trial)!, detail),
-        verdict,
-      );
+    // A test that forbids repeats is no sign of a loss, so the repeats themselves go first.
+    const isEarly = suspects.length > 0 && !stuck && hasUntriedRepeats(runs, trial);
+    if (isEarly && queue.repeatAfter('redeliver', attempt)) {
+      const miss = missOf('copies', trial);
+      queue.miss(points[0]!, miss);
+      return { type: 'missed', miss };
     }
+    const { row, finding, observer } = await explainPoint(runs, attempt, trial, (it) =>
+      this.run(it),
+    );
+    const { verdict, reason } = row;
+    if (finding !== null) this.findings.add(trial, finding, verdict);
     if (verdict === 'pass' || verdict === 'fail') {
       queue.cover(points[0]!);
       // After an accepted loss, another form of the fault may still find a bug.
@@ -248,56 +274,18 @@ class PointPlan implements Plan<PointStep> {
     return { type: 'missed', miss };
   }
 
-  /** Returns the row that decides a failure, and the test's own consumer if the fault has reached one. */
-  private async blame({ points, form }: Attempt, trial: Trial): Promise<[Row, Reader | undefined]> {
-    const { runs } = this;
-    const point = points[0]!;
-    const at = (sites: readonly Site[]) => (fault: Fault) =>
-      this.run({ chaos: { fault, sites }, isShown: false });
-    // A kill keeps the records from every group of the worker.
-    const delayed =
-      form.type === 'kill'
-        ? readerSites(runs.baseline.scenes[0]!, () => [form]).map((it) => ({ ...it, broker: 0 }))
-        : points;
-    const failed = [trial];
-    let observer: Reader | undefined;
-    const row = await explainFailure(surveyPointFailure(runs, point, form, trial), {
-      copyOutput: async () => {
-        const topics = findCopiedOutputs(runs, trial);
-        const isCleared = await toleratesCopies(form, trial, topics, at(points));
-        return { sign: isCleared ? signBesideCopies(runs, point, form, trial) : 'copies' };
-      },
-      runControls: () => runControls(form, trial, at(delayed)),
-      runAgain: async () => {
-        const again = await this.run({ chaos: { fault: form, sites: points }, isShown: true });
-        if (!hasCommandFailed(again) || !hasArrived(again)) return { control: 'unrepeated' };
-        if (form.type === 'insert' && signOfBadRecord(runs, point, again) !== 'stuck')
-          return { control: 'unrepeated' };
-        failed.push(again);
-        observer = findReachedObserver(runs, point, form, failed);
-        return { control: 'repeated', role: observer === undefined ? 'handler' : 'observer' };
-      },
-      splitBatch: async () => {
-        const isExcused =
-          mayHaveChangedBatches(runs, point, failed) &&
-          (await dependsOnBatches(form, failed, at([point])));
-        return { control: isExcused ? 'batches' : 'confirmed' };
-      },
-    });
-    return [row, observer];
-  }
-
   /** Plans what follows a run. One fault can keep the command from reaching the next, which then keeps its form. */
   private continueWith(
-    { points, form }: Attempt,
+    attempt: Attempt,
     trial: Trial,
     needsNextForm: (point: Point) => boolean,
   ): void {
     const { queue } = this;
+    const { points } = attempt;
     const reached = points.filter((it) => faultAt(it, trial) !== undefined);
     const unreached = points.filter((it) => !reached.includes(it));
     if (reached.length === 0) queue.advance(unreached);
-    else queue.postpone(unreached, form);
+    else queue.postpone(attempt, unreached);
     const open = reached.filter(needsNextForm);
     queue.advance(open);
     queue.finish(reached.filter((it) => !open.includes(it)));
@@ -326,6 +314,6 @@ class PointPlan implements Plan<PointStep> {
   }
 
   private note(text: string): void {
-    this.settings.printer.note(`odradek check: ${printableText(text)}`);
+    this.settings.printer.note(`odradek check: ${reportText(text)}`);
   }
 }

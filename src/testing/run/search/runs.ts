@@ -41,8 +41,11 @@ export class Runs implements Knowledge {
   readonly trials: Trial[] = [];
   baseline: Baseline;
   private readonly settings: CampaignSettings;
+  private readonly capMs: number;
 
-  constructor(settings: CampaignSettings, mode: Mode) {
+  /** `capMs` bounds a run with many points. It never shortens the time that a single point gets. */
+  constructor(settings: CampaignSettings, mode: Mode, capMs: number = Infinity) {
+    this.capMs = capMs;
     const { worker, relations } = settings.audit;
     this.settings = settings;
     this.mode = mode;
@@ -57,7 +60,8 @@ export class Runs implements Knowledge {
   }
 
   async run({ chaos, isShown, limitMs: ownLimitMs }: Step): Promise<Trial> {
-    const limitMs = ownLimitMs ?? this.limitFor(chaos);
+    const neededMs = ownLimitMs ?? this.limitFor(chaos);
+    const limitMs = neededMs && Math.min(neededMs, this.capOf(this.trials[0]!));
     const plan = chaos && this.chaosPlanOf(chaos);
     const shown = this.settings.audit.isJson ? 'stderr' : 'inherit';
     const ended = await this.settings.runOnce({
@@ -68,11 +72,13 @@ export class Runs implements Knowledge {
       usual: this.baseline.usual(),
       awaitsCommits: this.mode !== 'seeds',
     });
+    const timedOut = ended.durationMs >= (limitMs ?? Infinity);
     const trial = this.withoutImposedRisks({
       seed: plan?.seed ?? null,
       inject: plan && kindOf(plan.fault),
       ...ended,
-      timedOut: ended.durationMs >= (limitMs ?? Infinity),
+      timedOut,
+      isCapped: timedOut && limitMs !== neededMs,
     });
     this.trials.push(trial);
     if (chaos === null) this.baseline = new Baseline(trial.traffic, this.application);
@@ -87,6 +93,10 @@ export class Runs implements Knowledge {
         ? POINTS_MARGIN_MS + chaos.sites.reduce((sum, it) => sum + marginOf(it), 0)
         : SEED_MARGIN_MS;
     return first && first.durationMs * LIMIT_FACTOR + marginMs;
+  }
+
+  private capOf({ durationMs }: Trial): number {
+    return Math.max(this.capMs, durationMs * LIMIT_FACTOR + POINTS_MARGIN_MS + MARGIN_PER_POINT_MS);
   }
 
   private chaosPlanOf(chaos: NonNullable<Step['chaos']>): ChaosPlan {

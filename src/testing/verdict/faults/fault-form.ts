@@ -11,6 +11,8 @@ export type FaultForm = {
   /** For `rollingRestart`. */
   readonly moment?: Moment;
   readonly action?: ChaosAction;
+  /** For `rollingRestart`: a group's first Fetch with records gets a retriable error. */
+  readonly failsFetch?: boolean;
   /** A control run of `redeliver`: it has the delay and the rebalance, but leaves the commits alone. */
   readonly keepsCommits?: boolean;
   /** A control run of `redeliver`: nothing is repeated, and the newest record arrives this long after the others. */
@@ -44,6 +46,8 @@ function ownFormOf(fault: Fault): FaultForm {
       };
     case 'outage':
       return { isRetriable: true };
+    case 'fetchError':
+      return { failsFetch: true };
     case 'insert':
       return { value: fault.value };
     case 'delay':
@@ -76,6 +80,7 @@ export function faultOf(kind: ChaosKind, form: FaultForm): Fault {
     variant === undefined ? undefined : values[variant];
   switch (kind) {
     case 'rollingRestart':
+      if (form.failsFetch) return { type: 'fetchError' };
       return { type: 'restart', step: moment && action && { moment, action } };
     case 'failWrite':
       if (isRetriable) return { type: 'outage' };

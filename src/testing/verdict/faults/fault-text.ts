@@ -42,6 +42,8 @@ export type ChaosFault = Pick<Strike, 'id' | 'moment' | 'clientId'> & {
   readonly heldMs?: number;
   /** True if a commit may have failed and none has followed, so that its error may have stopped the handler. */
   readonly mayHaveStopped?: boolean;
+  /** True if the member has since left records uncommitted for `STALL_MS`, and has never committed again. */
+  readonly isStalled?: boolean | undefined;
   /** True if the fault has withheld a record, or the repeat may have joined the first delivery in a buffer. */
   readonly mayChangeBatches?: boolean;
   /**

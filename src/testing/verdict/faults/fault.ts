@@ -21,6 +21,9 @@ export type Timing = (typeof TIMINGS)[number];
 /** Longer than the usual time for which a batch collects records, and shorter than most tests wait for another. */
 export const BATCH_MS = 1500;
 
+/** A test that waits 15 s for a result passes if its records are this late. A consumer that takes longer is stuck. */
+export const STALL_MS = 14_000;
+
 /** The values that a seed chooses from, by `ApplicationPlan.variant`. Their order is part of what a seed selects. */
 export const VARIANTS = {
   /** How often a record is refused. Six times outlast a usual retry loop, and still let an endless one finish. */
@@ -69,6 +72,8 @@ export type Fault =
     }
   /** A write fails with a retriable error until the client gives up. */
   | { readonly type: 'outage' }
+  /** A group's first Fetch with records gets a retriable error instead. */
+  | { readonly type: 'fetchError' }
   /** A further record is written just before a real one. */
   | { readonly type: 'insert'; readonly value: InsertedValue }
   /** Acknowledgements are slow. */
@@ -112,6 +117,7 @@ const DECLARATIONS: { readonly [Own in Fault as Own['type']]: Declaration<Own> }
   restart: { kind: 'rollingRestart', controls: null },
   refuse: { kind: 'failWrite', controls: null },
   outage: { kind: 'failWrite', controls: null },
+  fetchError: { kind: 'rollingRestart', controls: null },
   insert: {
     kind: 'badRecord',
     controls: (fault) => (fault.value === 'valid' ? [] : [{ ...fault, value: 'valid' }]),

@@ -94,8 +94,8 @@ const KINDS: { readonly [kind in AuditKind]: Kind } = {
   },
   commitBehind: {
     severity: 'risk',
-    sentence: ({ group, place, offsets }) =>
-      `the commits of group ${group} stay one record behind, so its next member receives ${offsets} of ${place} again`,
+    sentence: ({ group, place, offsets, detail }) =>
+      `the commits of group ${group} stay one record behind, so its next member receives ${offsets} of ${place} again${detail}`,
   },
   commitBackwards: {
     severity: 'risk',

@@ -6,24 +6,31 @@ import type { AuditKind } from '../findings/report-types.ts';
 
 type YesOrNo = 'yes' | 'no';
 
+// biome-ignore format: related subjects share a line.
+const SUBJECTS = [
+  'oneBehind', 'run', 'failure', 'stall', 'point',
+  'options', 'outcome', 'check',
+] as const;
+
 type AllFacts = {
   /**
    * What is judged: a finding, a `run` (does its end need an explanation?), the `failure` of a run that needs one (is the
-   * application to blame?), or a `point` of a run that needs none (is it covered?). The report then asks what the
-   * `options` make of a finding, for the `outcome` of a point over all runs, and for the verdict of the `check`.
+   * application to blame?), a `stall` that may explain it, or a `point` of a run that needs none (is it covered?).
+   * `oneBehind` is the weaker sign of `commitBehind`. The report then asks what the `options` make of a finding, for the
+   * `outcome` of a point over all runs, and for the verdict of the `check`.
    */
-  readonly subject: AuditKind | 'run' | 'failure' | 'point' | 'options' | 'outcome' | 'check';
+  readonly subject: AuditKind | (typeof SUBJECTS)[number];
   /** `seeds` is `--chaos`. The others are the promises that `--check` tests. */
   readonly mode: 'seeds' | 'atLeastOnce' | 'exactlyOnce';
   readonly fault: 'none' | ChaosKind;
   /**
    * How far the fault has come. `fetched`: a repeat has reached the client, but perhaps not the application. `partial`: it
-   * has reached the application, but has left out some of its records.
+   * has reached the application, but has left out some of its records. `capped`: the cap has ended the run, so that is unknown.
    */
-  readonly reach: 'none' | 'begun' | 'fetched' | 'partial' | 'arrived';
+  readonly reach: 'none' | 'begun' | 'fetched' | 'partial' | 'arrived' | 'capped';
   /** `failed`: the command has failed or timed out. `stalled`: the worker has not done its work. */
   readonly result: 'passed' | 'failed' | 'stalled';
-  /** Whether a fault has killed the worker. */
+  /** Whether a fault has killed the worker, or the cap the command. */
   readonly killed: YesOrNo;
   /** Whether a test's timeout may have cut off a producer that was waiting for one slow acknowledgement after another. */
   readonly cutOff: YesOrNo;
@@ -73,6 +80,8 @@ type AllFacts = {
   readonly retried: YesOrNo;
   /** Whether the audit can tell what has become of a refused write. `reported`: the test that sent it has failed at once. */
   readonly fate: 'known' | 'unknown' | 'reported';
+  /** Whether a group that commits without faults has stopped to do so at the fault, while its member kept running. */
+  readonly stalled: YesOrNo;
   /** The option that names a finding. For a point, that is its question, or the finding that explains its failed tests. */
   readonly option: 'none' | 'accept' | 'failOn';
   /** Whether a finding fails the job without any option. */
@@ -81,7 +90,7 @@ type AllFacts = {
   readonly red: YesOrNo;
   /** Whether the point is covered. For the check: whether any point is, and one of each kind that `--inject` names. */
   readonly covered: YesOrNo;
-  /** Whether a run has tried the point. */
+  /** Whether a run has tried the point. For the check: whether each kind of fault that has points has had a run. */
   readonly tried: YesOrNo;
   /** Whether the tests have failed at the point, or the consumer has stopped. */
   readonly doubt: YesOrNo;
@@ -99,10 +108,10 @@ const YES_NO = ['yes', 'no'] as const;
 
 /** The values of each fact. */
 export const FACTS: { readonly [Name in FactName]: readonly FactValue<Name>[] } = {
-  subject: [...AUDIT_KINDS, 'run', 'failure', 'point', 'options', 'outcome', 'check'],
+  subject: [...AUDIT_KINDS, ...SUBJECTS],
   mode: ['seeds', 'atLeastOnce', 'exactlyOnce'],
   fault: ['none', ...FAULT_KINDS],
-  reach: ['none', 'begun', 'fetched', 'partial', 'arrived'],
+  reach: ['none', 'begun', 'fetched', 'partial', 'arrived', 'capped'],
   result: ['passed', 'failed', 'stalled'],
   killed: YES_NO,
   cutOff: YES_NO,
@@ -124,6 +133,7 @@ export const FACTS: { readonly [Name in FactName]: readonly FactValue<Name>[] } 
   role: ['handler', 'observer', 'feeder', 'source', 'unknown'],
   retried: YES_NO,
   fate: ['known', 'unknown', 'reported'],
+  stalled: YES_NO,
   option: ['none', 'accept', 'failOn'],
   breaksPromise: YES_NO,
   red: YES_NO,

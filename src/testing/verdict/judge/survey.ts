@@ -42,13 +42,13 @@ export function surveyFinding(
   finding: AuditFinding,
 ): Facts {
   const { kind, clientId, group } = finding;
-  const { inject, faults, timedOut, exitStatus } = trial;
+  const { inject, faults, timedOut, isCapped = false, exitStatus } = trial;
   const hasAwaitedAck = !faults.some((it) => it.isLastWrite && it.clientId === clientId);
   return {
     subject: kind,
     mode,
     fault: inject ?? 'none',
-    killed: yesIf(inject === 'killWorker' && faults.length > 0),
+    killed: yesIf(isCapped || (inject === 'killWorker' && faults.length > 0)),
     cutOff: yesIf(timedOut || (exitStatus !== 0 && hasAwaitedAck)),
     keepsRevoked: yesIf(
       readersOf(trial).some(
@@ -123,7 +123,8 @@ export function surveyRun({ mode, application }: Knowledge, trial: Trial): Facts
 /** Returns the facts of a seed's failure before any further run. With `hasFinding`, the audit suggests its cause. */
 export function surveySeedFailure(trial: Trial, hasFinding: boolean): Facts {
   const sign = hasFinding ? 'finding' : 'none';
-  return { subject: 'failure', mode: 'seeds', reach: reachOfRun(trial), sign, control: 'untried' };
+  const reach = reachOfRun(trial);
+  return { subject: 'failure', mode: 'seeds', reach, sign, control: 'untried', stalled: 'no' };
 }
 
 /** Returns the facts of a check's failure before any further run. */
@@ -141,6 +142,7 @@ export function surveyPointFailure(
     sign,
     control: 'untried',
     option: optionAt(known, point, trial),
+    stalled: yesIf(hasStalled(known, point, trial)),
   };
 }
 
@@ -154,6 +156,7 @@ export function surveyPoint(
 ): Facts {
   const { baseline } = known;
   const hit = faultAt(point, trial);
+  if (trial.isCapped) return { subject: 'point', reach: 'capped' };
   if (hit === undefined || hit.isIncomplete)
     return { subject: 'point', reach: hit === undefined ? 'none' : 'begun', fault: point.kind };
   const facts: Facts = {
@@ -177,6 +180,28 @@ export function surveyPoint(
     fate: trial.traffic.some((it) => it.unknownFates.includes(hit.topic!)) ? 'unknown' : 'known',
     ...facts,
   };
+}
+
+/** A group that has skipped its records, which `--accept` allows, has nothing to commit. */
+export function hasStalled({ baseline }: Knowledge, point: Point, trial: Trial): boolean {
+  const hit = faultAt(point, trial);
+  if (!hit?.isStalled) return false;
+  const hasSkipped = trial.audit.accepted.some(
+    ({ kind, topic, group }) =>
+      (kind === 'offsetReset' || kind === 'restartSkipped') && hit.reader === `${topic} ${group}`,
+  );
+  return !hasSkipped && baseline.scenes[point.broker]!.readers[point.index]!.committedCount > 0;
+}
+
+/** Returns the stalled consumer of a point if it may be a test's own, as one is that only reads a known output. */
+export function findStalledObserver({ baseline }: Knowledge, point: Point): Reader | undefined {
+  const scene = baseline.scenes[point.broker]!;
+  const reader = scene.readers[point.index]!;
+  const { name } = roleOfReader(scene, reader, { grown: [], isCopy: false });
+  const readsOutput = scene.writers.some(
+    (it) => topicOf(it.name) === reader.topic && baseline.isOutput(point.broker, it),
+  );
+  return name === 'observer' || (name === 'unknown' && readsOutput) ? reader : undefined;
 }
 
 /** Returns the test's own consumer that a repeat or a bad record has reached in the `failed` runs, if any. */
@@ -291,11 +316,17 @@ function mayRejectRepeats({ trials }: Knowledge, trial: Trial): boolean {
   const forbidsRepeats = trials.some(
     (it) => it.inject === 'redeliver' && hasArrived(it) && hasCommandFailed(it),
   );
-  return (
-    trial.inject !== 'redeliver' &&
-    forbidsRepeats &&
-    trial.audit.fetchedRecords > trials[0]!.audit.fetchedRecords
-  );
+  return forbidsRepeats && hasSideRepeats(trials, trial);
+}
+
+/** Returns whether a fault has repeated records, although no run has shown yet whether the tests tolerate that. */
+export function hasUntriedRepeats({ trials }: Knowledge, trial: Trial): boolean {
+  const isTried = trials.some((it) => it.inject === 'redeliver' && hasArrived(it));
+  return !isTried && hasSideRepeats(trials, trial);
+}
+
+function hasSideRepeats([first]: readonly Trial[], { inject, audit }: Trial): boolean {
+  return inject !== 'redeliver' && audit.fetchedRecords > first!.audit.fetchedRecords;
 }
 
 /** In a test that stops after a number of records, a repeat takes the place of the last one, whatever the handler does. */
@@ -310,6 +341,7 @@ function hasStoppedEarly(
 }
 
 function reachOfRun(trial: Trial): FactValue<'reach'> {
+  if (trial.isCapped) return 'capped';
   if (hasArrived(trial)) return 'arrived';
   return trial.faults.length > 0 ? 'begun' : 'none';
 }

@@ -24,16 +24,16 @@ export type Verdict = 'pass' | 'fail' | 'note' | 'inconclusive' | 'unprovable' |
 export type Reason =
   | 'proved' | 'harmless' | 'imposed' | 'notPromised'
   | 'allowed' | 'explain'
-  | 'incomplete' | 'copies' | 'uncommitted' | 'fixedCount' | 'impatient' | 'unrepeated' | 'observer' | 'batches'
-  | 'stuck' | 'movedOn' | 'failedAtOnce' | 'noCommits'
-  | 'runControls' | 'runAgain' | 'splitBatch' | 'copyOutput' | 'starveInput'
+  | 'capped' | 'copies' | 'uncommitted' | 'fixedCount' | 'impatient' | 'unrepeated' | 'observer' | 'batches'
+  | 'stuck' | 'movedOn' | 'failedAtOnce' | 'noCommits' | 'shortWait' | 'noRecovery'
+  | 'runControls' | 'runAgain' | 'splitBatch' | 'copyOutput' | 'starveInput' | 'withholdLong'
   | 'notReached' | 'retried' | 'unhandled' | 'partial' | 'inputCommitted' | 'unknownFate'
   | 'outlasted' | 'notPassed' | 'ownInput' | 'question' | 'reported'
   | 'requested' | 'answered' | PointOutcome | CheckVerdict;
 
 /** `doubtful`: covered and without a finding, but with a doubt. `untried`: the check has ended first. */
 export type PointOutcome = 'passed' | 'failed' | 'accepted' | 'doubtful' | 'notCovered' | 'untried';
-export type CheckVerdict = 'noBugFound' | 'failed' | 'notTested' | 'interrupted';
+export type CheckVerdict = 'noBugFound' | 'incomplete' | 'failed' | 'notTested' | 'interrupted';
 
 export type Row = {
   /** The values that match, for each fact that matters. */
@@ -112,6 +112,8 @@ export const VERDICT_TABLE: readonly Row[] = [
     // A fault that stops a correct consumer early leaves the same signs.
     ['commitBehind',         CHECK,         'none',    '*',      '*',      '*',            'fail', 'proved'],
     ['commitBehind',         CHECK,         FAULTY,    '*',      '*',      '*',            'note', 'imposed'],
+    // A test can also end before its consumer's last commit.
+    ['oneBehind',            '*',           '*',       '*',      '*',      '*',            'note', 'notPromised'],
     // A correct consumer may finish a record of its earlier assignment, and then get earlier ones again.
     ['commitBackwards',      CHECK,         NO_REJOIN, '*',      '*',      '*',            'fail', 'proved'],
     ['commitBackwards',      CHECK,         REJOINS,   '*',      '*',      '*',            'note', 'imposed'],
@@ -158,12 +160,11 @@ export const VERDICT_TABLE: readonly Row[] = [
   ...rows({ subject: 'failure' },
     ['mode',  'reach', 'sign',        'control',    'role'], [
     ['*',     '*',     'finding',     '*',          '*',         'fail',         'proved'],
-    ['*',     MISSED,  NO_FINDING,    '*',          '*',         'inconclusive', 'incomplete'],
+    ['*',     'capped', NO_FINDING,   '*',          '*',         'inconclusive', 'capped'],
     ['*',     REACHED, 'copies',      '*',          '*',         'unprovable',   'copies'],
     ['*',     REACHED, 'outputCopies', '*',         '*',         'open',         'copyOutput'],
     ['*',     REACHED, 'fixedCount',  '*',          '*',         'inconclusive', 'fixedCount'],
     ['*',     REACHED, 'none',        'untried',    '*',         'open',         'runControls'],
-    ['*',     REACHED, 'none',        'failed',     '*',         'inconclusive', 'impatient'],
     // Seeds repeat only their worst failure, after its reduction.
     ['seeds', REACHED, 'none',        CLEARED,      '*',         'fail',         'proved'],
     [CHECK,   REACHED, 'none',        'passed',     '*',         'open',         'runAgain'],
@@ -184,15 +185,31 @@ export const VERDICT_TABLE: readonly Row[] = [
     ['*',     REACHED, 'stuck',       AGAIN,        NO_OBSERVER, 'fail',         'stuck'],
   ]),
 
-  // An accepted finding explains the records that the tests have missed.
-  ...rows({ subject: 'failure', sign: 'uncommitted' },
-    ['reach', 'option'], [
-    [REACHED, NO_ACCEPT, 'inconclusive', 'uncommitted'],
-    [REACHED, 'accept',  'pass',         'accepted'],
+  // Nothing above explains these failures. The consumer may never have recovered from the fault.
+  ...rows({ subject: 'failure' },
+    ['reach', 'sign',        'control', 'option',  'stalled'], [
+    [MISSED,  NO_FINDING,    '*',       '*',       'no',  'inconclusive', 'incomplete'],
+    [MISSED,  NO_FINDING,    '*',       '*',       'yes', 'open',         'withholdLong'],
+    [REACHED, 'none',        'failed',  '*',       'no',  'inconclusive', 'impatient'],
+    [REACHED, 'none',        'failed',  '*',       'yes', 'open',         'withholdLong'],
+    [REACHED, 'uncommitted', '*',       NO_ACCEPT, 'no',  'inconclusive', 'uncommitted'],
+    [REACHED, 'uncommitted', '*',       NO_ACCEPT, 'yes', 'open',         'withholdLong'],
+    // An accepted finding explains the records that the tests have missed.
+    [REACHED, 'uncommitted', '*',       'accept',  '*',   'pass',         'accepted'],
+  ]),
+
+  ...rows({ subject: 'stall' },
+    ['control',             'role'], [
+    [['untried', 'failed'], '*',         'inconclusive', 'shortWait'],
+    ['passed',              '*',         'open',         'runAgain'],
+    ['unrepeated',          '*',         'inconclusive', 'unrepeated'],
+    [AGAIN,                 'observer',  'note',         'observer'],
+    [AGAIN,                 NO_OBSERVER, 'fail',         'noRecovery'],
   ]),
 
   ...rows({ subject: 'point' },
     ['reach',   'retried', 'fault',     'role',     'fate',     'option'], [
+    ['capped',  '*',       '*',         '*',        '*',        '*',        'inconclusive', 'capped'],
     ['none',    '*',       '*',         '*',        '*',        '*',        'inconclusive', 'notReached'],
     ['begun',   '*',       NO_REFUSAL,  '*',        '*',        '*',        'inconclusive', 'notReached'],
     ['begun',   '*',       'failWrite', '*',        '*',        '*',        'unprovable',   'outlasted'],
@@ -233,12 +250,13 @@ export const VERDICT_TABLE: readonly Row[] = [
   ]),
 
   ...rows({ subject: 'check' },
-    ['red', 'ending',      'covered'], [
-    ['yes', '*',           '*',   'fail',         'failed'],
-    ['no',  'interrupted', '*',   'fail',         'interrupted'],
-    ['no',  'broken',      '*',   'fail',         'notTested'],
-    ['no',  'finished',    'no',  'inconclusive', 'notTested'],
-    ['no',  'finished',    'yes', 'pass',         'noBugFound'],
+    ['red', 'ending',      'covered', 'tried'], [
+    ['yes', '*',           '*',       '*',   'fail',         'failed'],
+    ['no',  'interrupted', '*',       '*',   'fail',         'interrupted'],
+    ['no',  'broken',      '*',       '*',   'fail',         'notTested'],
+    ['no',  'finished',    'no',      '*',   'inconclusive', 'notTested'],
+    ['no',  'finished',    'yes',     'no',  'inconclusive', 'incomplete'],
+    ['no',  'finished',    'yes',     'yes', 'pass',         'noBugFound'],
   ]),
 ];
 

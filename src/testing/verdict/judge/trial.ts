@@ -34,6 +34,8 @@ export type Trial = Seen &
     readonly inject: ChaosKind | null;
     /** Whether the command was ended at its time limit. */
     readonly timedOut: boolean;
+    /** Whether that limit was the cap, which is less than its points may need. */
+    readonly isCapped?: boolean;
   };
 
 export function hasCommandFailed({ exitStatus, timedOut, problem }: Trial): boolean {

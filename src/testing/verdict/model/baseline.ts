@@ -27,17 +27,24 @@ export class Baseline {
     return roleOfWriter(this.scenes[broker]!, writer, this.lessons.get(writer));
   }
 
+  /** Returns whether the audit judges every failed write of a writer, even after its input has been committed. */
+  isOutput(broker: number, writer: Writer): boolean {
+    const { name, certainty } = this.roleOf(broker, writer);
+    return name === 'handler' && certainty === 'certain';
+  }
+
   /**
    * Returns whether a supposed output may be the input of a later test, and no run has decided that yet. A few tests with
-   * the same keys even look like a single flow.
+   * the same keys even look like a single flow. A write that follows the reads of several groups may come from none of them.
    */
   isInDoubt(broker: number, writer: Writer): boolean {
     const scene = this.scenes[broker]!;
+    const inputs = scene.readers.filter(({ name }) => writer.inputs.includes(name));
     return (
       !scene.hasWorker &&
       !this.lessons.has(writer) &&
       this.roleOf(broker, writer).reason !== 'declared' &&
-      mayFeedGroup(scene, writer)
+      (mayFeedGroup(scene, writer) || new Set(inputs.map(({ group }) => group)).size > 1)
     );
   }
 
@@ -52,7 +59,7 @@ export class Baseline {
       writers.map((it) => ({
         name: it.name,
         recordCount: it.recordCount,
-        isOutput: isCertainHandler(this.roleOf(broker, it)),
+        isOutput: this.isOutput(broker, it),
         isOneToOne:
           it.recordCount ===
           readers.reduce(
@@ -92,8 +99,4 @@ export class Baseline {
   isComplete(broker: number, writer: Writer, traffic: readonly Traffic[]): boolean {
     return isAmong(traffic[broker]?.writers ?? [], writer, this.scenes[broker]!);
   }
-}
-
-function isCertainHandler({ name, certainty }: Role): boolean {
-  return name === 'handler' && certainty === 'certain';
 }

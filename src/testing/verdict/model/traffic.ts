@@ -45,6 +45,8 @@ export type Reader = {
   readonly committedCount: number;
   /** Whether the group has committed every record of the topic. */
   readonly isCaughtUp: boolean;
+  /** If the group has committed the offset of the last record in each partition, and not the next: one of those records. */
+  readonly lastUncommitted?: { readonly partition: number; readonly offset: number };
 };
 
 export type Traffic = {

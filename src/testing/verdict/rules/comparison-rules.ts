@@ -1,10 +1,12 @@
 /** The findings that only a comparison of runs shows: `outputRepeated`, and those that rest on the command's result. */
 
+import { formatName } from '../../../broker/core/why/formatting.ts';
 import type { ChaosKind } from '../faults/chaos-kinds.ts';
-import { findingOf } from '../findings/finding-kinds.ts';
+import { clientText, findingOf } from '../findings/finding-kinds.ts';
 import type { AuditFinding, AuditKind } from '../findings/report-types.ts';
 import type { Trial } from '../judge/trial.ts';
 import type { Baseline } from '../model/baseline.ts';
+import { isObserver } from '../model/roles.ts';
 import { type Reader, type Traffic, topicOf, type Writer } from '../model/traffic.ts';
 import { rangeOf } from '../offset-ranges.ts';
 
@@ -57,6 +59,38 @@ export function failedCommandFinding(
     ? { partition: inserted.partition, offsets: rangeOf(inserted.offset, inserted.offset + 1) }
     : { partition, offsets: [] };
   return findingOf({ kind, clientId, group, topic, ...place, recordCount: 1, detail }, library);
+}
+
+/** Returns the finding for a group that has not committed again after a rebalance or a failed fetch. */
+export function stalledFinding(trial: Trial, reader: Reader, detail: string): AuditFinding {
+  const { clientId, group, topic, partition, library } = reader;
+  const isFetch = trial.inject === 'rollingRestart';
+  const cause = isFetch ? 'one retriable Fetch error' : 'a rebalance';
+  const evidence = { clientId, group, topic, partition, offsets: [], recordCount: 1, detail };
+  return {
+    ...findingOf({ kind: 'consumerStuck', ...evidence }, library),
+    sentence:
+      `${clientText(clientId, library)} in group ${formatName(group)} kept running after ${cause}, ` +
+      `but never committed a record of ${topic} again, and ${detail}`,
+    fix:
+      `${isFetch ? 'Read again after a retriable error' : 'Consume again after a rebalance'}, or end the process. ` +
+      "If this group is a test's own consumer, add --accept consumerStuck:TOPIC.",
+  };
+}
+
+/** Returns `commitBehind` if every group of the application that commits has ended exactly one record behind. */
+export function oneBehindFindings({ scenes }: Baseline): AuditFinding[] {
+  const readers = scenes.flatMap((scene) =>
+    scene.readers.filter((it) => it.commits !== 'never' && !isObserver(scene, it)),
+  );
+  if (readers.some((it) => it.lastUncommitted === undefined)) return [];
+  return readers.slice(0, 1).map(({ clientId, group, topic, lastUncommitted, library }) => {
+    const { partition, offset } = lastUncommitted!;
+    const offsets = rangeOf(offset, offset + 1);
+    const detail = ', unless the tests only end before the last commit';
+    const evidence = { clientId, group, topic, partition, offsets, recordCount: 1, detail };
+    return findingOf({ kind: 'commitBehind', ...evidence }, library);
+  });
 }
 
 /** Returns the question about a refused write that follows no read. `ending` says how the command has ended. */

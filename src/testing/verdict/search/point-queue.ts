@@ -1,8 +1,11 @@
-/** Orders the runs of a check, and keeps what has become of each point. */
+/**
+ * Orders the runs of a check, and keeps what has become of each point. Breadth comes before depth: each kind of fault has
+ * one run, the opening, before any point gets a second form, and before a failed run is searched for its point.
+ */
 
 import { assert } from '../../../base/assert.ts';
-import { groupBy } from '../../../base/collections/maps.ts';
-import type { Fault } from '../faults/fault.ts';
+import type { ChaosKind } from '../faults/chaos-kinds.ts';
+import { type Fault, kindOf } from '../faults/fault.ts';
 import type { Reason } from '../judge/table.ts';
 import type { Point } from './points.ts';
 
@@ -23,10 +26,11 @@ export type PointState = Pick<State, 'isCovered' | 'miss'> & {
 export class PointQueue {
   private readonly states: Map<Point, State>;
   private attempts: Attempt[] = [];
-  /** The points of the stages that have not begun. */
-  private readonly stages: Point[][];
+  /** The points that wait until no other attempt is left. */
+  private readonly slowPoints: Point[];
+  private readonly opening: ReadonlySet<Attempt>;
   /** The first attempt of each fault, and the attempts that wait only for those. */
-  private firstAttempts: ReadonlySet<Attempt> = new Set();
+  private firstAttempts: ReadonlySet<Attempt>;
   private readonly deferred: WeakSet<Attempt> = new WeakSet();
   /** The attempts that search a failed run for its cause. */
   private readonly searches: WeakSet<Attempt> = new WeakSet();
@@ -37,12 +41,24 @@ export class PointQueue {
     this.states = new Map(
       points.map((it) => [it, { triedForms: new Set(), isCovered: false, miss: null }]),
     );
-    this.stages = [...groupBy(points, ({ stage }) => stage).values()];
+    const all = this.inNextForm(points);
+    // A write that follows no read is the main risk of an outbox, whatever else the application writes.
+    const opening = all.filter(
+      (it) =>
+        (it.form.type === 'refuse' && it.form.isSource) ||
+        all.find(({ form }) => kindOf(form) === kindOf(it.form)) === it,
+    );
+    const opened = new Set(opening.flatMap((it) => it.points));
+    const others = points.filter((it) => !opened.has(it));
+    this.opening = new Set(opening);
+    this.attempts = [...opening, ...this.inNextForm(others.filter((it) => !it.isSlow))];
+    this.firstAttempts = new Set(this.attempts);
+    this.slowPoints = others.filter((it) => it.isSlow);
   }
 
   take(): Attempt | undefined {
     if (this.attempts.length === 0) {
-      this.attempts = this.inNextForm(this.stages.shift() ?? []);
+      this.attempts = this.inNextForm(this.slowPoints.splice(0));
       this.firstAttempts = new Set(this.attempts);
     }
     const attempt = this.attempts.shift();
@@ -69,7 +85,7 @@ export class PointQueue {
 
   /** Tries the points in their next form, if they have one. A point for which that is already planned keeps its place. */
   advance(points: readonly Point[]): void {
-    this.attempts.unshift(...this.inNextForm(points));
+    this.afterOpening(this.inNextForm(points));
   }
 
   /**
@@ -94,16 +110,40 @@ export class PointQueue {
     this.attempts = this.attempts.filter((it) => it.points.length > 0);
   }
 
-  /** Tries the points again in the same form, after all other faults have had a run. */
-  postpone(points: readonly Point[], form: Fault): void {
-    if (points.length > 0) this.attempts.push({ points, form });
+  /**
+   * Tries the points that a run has not reached again in the same form, after all other faults have had a run. One refused
+   * write often keeps a test from making the next, so the opening has a second run for those.
+   */
+  postpone(attempt: Attempt, points: readonly Point[]): void {
+    if (points.length === 0) return;
+    const again = { points, form: attempt.form };
+    if (points[0]!.kind !== 'failWrite') this.attempts.push(again);
+    else if (this.opening.has(attempt)) this.attempts.unshift(again);
+    else this.afterOpening([again]);
+  }
+
+  /** Makes an attempt again, as soon as the opening is over. */
+  repeat({ points, form }: Attempt): void {
+    if (points.length > 0) this.afterOpening([{ points, form }]);
+  }
+
+  /** Makes an attempt again after those of another kind. Returns false if that kind has none left. */
+  repeatAfter(kind: ChaosKind, { points, form }: Attempt): boolean {
+    const at = this.attempts.findLastIndex((it) => kindOf(it.form) === kind);
+    if (at >= 0) this.attempts.splice(at + 1, 0, { points, form });
+    return at >= 0;
   }
 
   /**
-   * Looks for the point that has failed the command: first among `suspects`, or in one half if all are suspects. After a
-   * slow failure, the other faults go first, because a few more such runs would use up the budget.
+   * Looks for the point that has failed the command: first among `suspects`, or in one half if all are suspects. A suspect
+   * that the broker has `seen` fail is confirmed at once. After a `slow` failure, all other faults go first, because a few
+   * more such runs would use up the budget.
    */
-  split({ points, form }: Attempt, suspects: readonly Point[], isSlow: boolean): void {
+  split(
+    { points, form }: Attempt,
+    suspects: readonly Point[],
+    failure: 'seen' | 'quick' | 'slow',
+  ): void {
     assert(points.length > 1 && suspects.length > 0, 'each part has a point');
     const part =
       suspects.length < points.length ? suspects : points.slice(0, Math.ceil(points.length / 2));
@@ -111,16 +151,19 @@ export class PointQueue {
     const remainder = { points: points.filter((it) => !part.includes(it)), form };
     this.searches.add(first).add(remainder);
     this.remainders.set(first, remainder);
-    if (isSlow && this.attempts.some((it) => this.firstAttempts.has(it))) this.defer([first]);
-    else this.attempts.unshift(first);
+    if (failure === 'seen') this.attempts.unshift(first);
+    else if (failure === 'slow' && this.attempts.some((it) => this.firstAttempts.has(it)))
+      this.defer([first]);
+    else this.afterOpening([first]);
     this.attempts.push(remainder);
   }
 
-  /** Continues the search at once if this attempt was the first part of a failed run. */
+  /** Continues the search if this attempt was the first part of a failed run. */
   acquit(attempt: Attempt): void {
     const remainder = this.remainders.get(attempt);
-    if (remainder !== undefined)
-      this.attempts = [remainder, ...this.attempts.filter((it) => it !== remainder)];
+    if (remainder === undefined) return;
+    this.attempts = this.attempts.filter((it) => it !== remainder);
+    this.afterOpening([remainder]);
   }
 
   /** A point that may have caused an unexplained failure is not covered, even if it has passed in another form. */
@@ -132,6 +175,11 @@ export class PointQueue {
       const isSuspect = suspects.has(point);
       return { point, isCovered: isCovered && !isSuspect, miss, isSuspect };
     });
+  }
+
+  private afterOpening(attempts: readonly Attempt[]): void {
+    const at = this.attempts.findLastIndex((it) => this.opening.has(it));
+    this.attempts.splice(at + 1, 0, ...attempts);
   }
 
   private defer(attempts: readonly Attempt[]): void {

@@ -18,8 +18,8 @@ export type Point = {
   readonly streams: readonly string[];
   readonly index: number;
   readonly position: number;
-  /** The points of a stage are tried when those of the earlier stages are done. */
-  readonly stage: number;
+  /** A slow point is tried when the others are done, unless it is the first of its kind. */
+  readonly isSlow: boolean;
   /** How often the fault may hit the stream in one run. Default: 1. */
   readonly roundCount?: number;
   /** Each form is tried if the previous one has not arrived, or was too long for the command. */
@@ -31,11 +31,24 @@ type Probe = readonly [title: string, sites: (scene: Scene) => Site[]];
 
 /** The faults, likeliest first. */
 const PROBES: readonly Probe[] = [
-  ['a repeated delivery', (it) => readerSites(it, (reader) => repeatForms(it, reader))],
-  ['a crash during the first write', (it) => killSites(it, () => 1)],
   [
     'a write that keeps failing',
     (it) => writerSites(it, canRefuse, [{ type: 'refuse', count: 6 }]),
+  ],
+  [
+    'a failed write that follows no read',
+    (it) =>
+      writerSites(it, (writer) => writer.hasAcks && isSource(it, writer), [
+        { type: 'refuse', count: 1, isSource: true },
+      ]),
+  ],
+  ['a repeated delivery', (it) => readerSites(it, (reader) => repeatForms(it, reader))],
+  ['a crash during the first write', (it) => killSites(it, () => 1)],
+  ['a second member', (it) => readerSites(it, ({ canShare }) => (canShare ? VISITS : []))],
+  [
+    'a failed fetch',
+    (it) =>
+      readerSites(it, (reader) => (reader.committedCount > 0 ? [{ type: 'fetchError' }] : [])),
   ],
   ['slow acknowledgements', (it) => writerSites(it, hasAcks, SLOW_ACKS)],
   [
@@ -48,7 +61,6 @@ const PROBES: readonly Probe[] = [
     'a crash during a late write',
     (it) => killSites(it, (count) => (count > 3 ? Math.floor(count * 0.75) : 0)),
   ],
-  ['a second member', (it) => readerSites(it, ({ canShare }) => (canShare ? VISITS : []))],
   [
     'a later write that fails once',
     (it) => writerSites(it, canRefuse, [{ type: 'refuse', count: 1 }], 2),
@@ -92,13 +104,6 @@ const SLOW_PROBES: readonly Probe[] = [
     'a write that fails until the client gives up',
     (it) => writerSites(it, canRefuse, [{ type: 'outage' }]),
   ],
-  [
-    'a failed write that follows no read',
-    (it) =>
-      writerSites(it, (writer) => writer.hasAcks && isSource(it, writer), [
-        { type: 'refuse', count: 1, isSource: true },
-      ]),
-  ],
   ['a tombstone', (it) => insertSites(it, 'null')],
   ['a malformed value', (it) => insertSites(it, 'malformed')],
   ['an empty value', (it) => insertSites(it, 'empty')],
@@ -115,14 +120,14 @@ const SLOW_ACKS: readonly Fault[] = [
 
 /** `scenes` has an entry for each broker. */
 export function planPoints(scenes: readonly Scene[]): Point[] {
-  return [PROBES, SLOW_PROBES].flatMap((probes, stage) =>
+  return [PROBES, SLOW_PROBES].flatMap((probes) =>
     probes.flatMap(([title, sites]) =>
       scenes.flatMap((scene, broker) =>
         sites(scene).map((site) => ({
           kind: kindOf(site.forms[0]!),
           title,
           broker,
-          stage,
+          isSlow: probes === SLOW_PROBES,
           ...site,
         })),
       ),

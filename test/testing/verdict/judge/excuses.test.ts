@@ -16,7 +16,7 @@ const RUN: Facts = {
 };
 const FAILURE: Facts = {
   ...{ subject: 'failure', mode: 'atLeastOnce', reach: 'arrived' },
-  ...{ sign: 'none', control: 'confirmed', role: 'handler', option: 'none' },
+  ...{ sign: 'none', control: 'confirmed', role: 'handler', option: 'none', stalled: 'no' },
 };
 const POINT: Facts = {
   ...{ subject: 'point', reach: 'arrived', retried: 'no' },
@@ -76,7 +76,7 @@ it.each<Row>([
 
 // biome-ignore format: one case a line
 it.each<Row>([
-  [{}, 'reach', 'fail', 'none:inconclusive begun:inconclusive'],
+  [{}, 'reach', 'fail', 'none:inconclusive begun:inconclusive capped:inconclusive'],
   [{}, 'role', 'fail', 'observer:note'],
   [{}, 'mode', 'fail', ''],
   [{}, 'control', 'open', 'failed:inconclusive unrepeated:inconclusive batches:note confirmed:fail'],
@@ -84,6 +84,10 @@ it.each<Row>([
   [{ sign: 'finding', control: 'failed', role: 'observer' }, 'reach', 'fail', ''],
   [STUCK, 'control', 'fail', 'untried:open passed:open failed:unprovable unrepeated:inconclusive'],
   [{ sign: 'uncommitted' }, 'option', 'inconclusive', 'accept:pass'],
+  [{ reach: 'begun' }, 'stalled', 'inconclusive', 'yes:open'],
+  [{ sign: 'fixedCount' }, 'stalled', 'inconclusive', ''],
+  [{ subject: 'stall' }, 'control', 'fail', 'untried:inconclusive failed:inconclusive passed:open unrepeated:inconclusive'],
+  [{ subject: 'stall' }, 'role', 'fail', 'observer:note'],
   [STUCK, 'role', 'fail', 'observer:note'],
   [{ ...SEEDS, role: 'observer' }, 'control', 'fail', 'untried:open failed:inconclusive'],
 ])('for a failure with %j, every %s gives "%s", except "%s"', (...row) => check(...row, FAILURE));

@@ -58,6 +58,7 @@ it.each<[string, Run, Usual, Facts]>([
   ['such a library in another group', { readers: [{ ...MAILER, library: 'platformatic' }, BILLING] }, {}, { keepsRevoked: 'no' }],
   ['a refused output', REFUSED, {}, { role: 'handler' }],
   ['a refused write that a group reads', REFUSED, { readers: [BILLING, MAILER] }, { role: 'unknown' }],
+  ['a refused write that follows the reads of two groups', REFUSED, { readers: [BILLING, readerOf('mails mailer')], writers: [FEEDER, { ...OUTPUT, inputs: ['orders billing', 'mails mailer'] }] }, { role: 'unknown' }],
   ['such a write beside a worker', REFUSED, { readers: [BILLING, MAILER], hasWorker: true }, { role: 'handler' }],
   ['such a write to a declared output', REFUSED, { readers: [BILLING, MAILER], outputs: ['bills'] }, { role: 'handler' }],
   ['such a write after another fault', { ...REFUSED, inject: 'slowAck' }, { readers: [BILLING, MAILER] }, { role: 'handler' }],

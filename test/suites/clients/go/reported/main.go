@@ -31,6 +31,7 @@ func main() {
 
 		"franz-bad-record":  franzBadRecord,
 		"sarama-bad-record": saramaBadRecord,
+		"dropped-batch":     droppedBatch,
 	}[os.Args[1]]
 	var selected []testing.InternalTest
 	for _, name := range slices.Sorted(maps.Keys(program)) {
