@@ -12,6 +12,7 @@ import { fetchWaitSuites } from './fetch-waits.js';
 import { runFilesSuite, runGoldenSuite } from './files.js';
 import { runGroupSuite } from './group-matrix.js';
 import { runHandoverSuite } from './handover.js';
+import { runHintsSuite } from './hints.js';
 import {
   cache,
   flinkProgram,
@@ -101,23 +102,20 @@ const testingSuite = {
     ]),
 };
 
-/** Checks the promise of `group().ready()` with every group type that each client supports. */
-const readySuite = {
-  name: 'ready',
+/** The programs whose members start at the end of the log, with every group type that each client supports. */
+const latestReaders = () => [
+  ['java', javaProgram('LatestReader'), ['classic', 'cooperative', 'consumer', 'share', 'streams']],
+  ['confluent', [python(), ['python/latest_reader.py']], ['classic', 'consumer']],
+  ['franz-go', [go('latest-reader'), []], ['classic', 'consumer', 'share']],
+  ['kafkajs', [process.execPath, ['node/latest-reader.js']], ['classic']],
+];
+
+const readerSuite = (name, run) => ({
+  name,
   needs: ['node', 'python', 'java', 'go'],
   targets: ['odradek'],
-  run: (context) =>
-    runReadySuite(context, [
-      [
-        'java',
-        javaProgram('LatestReader'),
-        ['classic', 'cooperative', 'consumer', 'share', 'streams'],
-      ],
-      ['confluent', [python(), ['python/latest_reader.py']], ['classic', 'consumer']],
-      ['franz-go', [go('latest-reader'), []], ['classic', 'consumer', 'share']],
-      ['kafkajs', [process.execPath, ['node/latest-reader.js']], ['classic']],
-    ]),
-};
+  run: (context) => run(context, latestReaders()),
+});
 
 /** Defines a suite that tests every feature of `odradek/testing` with one Node.js client. */
 function inTestsSuite(client, needs, node) {
@@ -314,7 +312,8 @@ const all = [
   ...quickRestartSuites({ python, go, javaProgram }),
   ...fetchWaitSuites,
   testingSuite,
-  readySuite,
+  readerSuite('ready', runReadySuite),
+  readerSuite('hints', runHintsSuite),
   ...chaosSuites({ python, go }),
   ...eosLoops,
   {
