@@ -51,6 +51,10 @@ describe('a run that has passed', () => {
     });
   });
 
+  it('names a subscribe() although a producer with its client id has written before the join', async () => {
+    expect((await run('subscribeSendRun')).lines[1]).toContain(SUBSCRIBE);
+  });
+
   it('names three calls, and counts the others', async () => {
     const { lines } = await run('fiveSubscribers');
     expect(lines.slice(1).map((it) => /topic (\w)/.exec(it)![1])).toEqual(['c', 'd', 'e']);
@@ -91,7 +95,7 @@ describe('a run that has failed', () => {
     expect(lines).toEqual([
       FAILED,
       'group billing (client shop) started at the end of orders-0 and skipped offsets 1 to 2, which were written ' +
-        "during this run. Produce after the consumer's first fetch, or use fromBeginning: true",
+        "during this run. Produce after the consumer's first FETCH event, or use fromBeginning: true",
     ]);
   });
 });

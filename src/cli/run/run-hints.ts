@@ -25,7 +25,7 @@ export class RunHints {
     this.advice = {
       createTopic: (topic) => (hasTopicOption ? `with --topic ${formatName(topic)}` : null),
       setConfig: (name, value) => `add --override ${name}=${value}`,
-      awaitConsumer: "produce after the consumer's first fetch",
+      awaitConsumer: (firstFetch) => `produce after ${firstFetch}`,
     };
   }
 

@@ -61,6 +61,7 @@ type Row = {
 /** The default terms, which are Apache Kafka's where it has some. */
 const GENERAL = {
   earliest: 'auto.offset.reset=earliest',
+  firstFetch: "the consumer's first fetch",
   allAcks: 'acks=all',
   idempotence: 'Set enable.idempotence=true and leave retries to the client',
   readCommitted: 'isolation.level=read_committed',
@@ -124,6 +125,7 @@ const CLIENTS: Readonly<Record<ClientLibrary, Row>> = {
     traits: ['gainsFromEarlyResponses', 'keepsConnection'],
     terms: {
       earliest: 'fromBeginning: true',
+      firstFetch: "the consumer's first FETCH event",
       allAcks: 'acks: -1',
       idempotence: 'Set idempotent: true and await each send',
       readCommitted: 'readUncommitted: false',

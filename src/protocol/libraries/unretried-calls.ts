@@ -19,22 +19,23 @@ export type TopicUse =
 export type UnretriedCall = {
   readonly library: ClientLibrary;
   readonly use: TopicUse;
-  /** The Metadata version of the call, if another call of the library has the same use. */
+  /** The Metadata version of the call, if a call that succeeds looks the same otherwise. */
   readonly metadataVersion?: number;
   readonly name: string;
-  /** Completes "on Apache Kafka, this call". Default: it fails, unless the application retries it. */
+  /** Completes "this call". Default: it fails, unless the application retries it. */
   readonly outcome?: string;
 };
 
 const CALLS: readonly UnretriedCall[] = [
-  { library: 'kafkajs', use: 'join', name: "KafkaJS's subscribe()" },
+  // Java 2.1 to 2.3 have the same handshake, and send a newer version.
+  { library: 'kafkajs', use: 'join', metadataVersion: 6, name: "KafkaJS's subscribe()" },
   // `DialLeader` retries, and sends an older version.
   { library: 'kafka-go', use: 'produce', metadataVersion: 8, name: "kafka-go's WriteMessages" },
   {
     library: 'kafka-go',
     use: 'assign',
     name: "kafka-go's Reader with a GroupID",
-    outcome: 'gets no partitions on Apache Kafka, unless it has WatchPartitionChanges',
+    outcome: 'gets no partitions on Apache Kafka',
   },
   { library: 'aiokafka', use: 'listOffsets', name: "aiokafka's list_consumer_group_offsets()" },
   { library: 'python', use: 'listOffsets', name: "kafka-python's list_group_offsets()" },

@@ -25,7 +25,7 @@ const OMITTED_FIELDS: ReadonlySet<string> = new Set(['kind', 'deadlineMs', 'dueI
 const LIBRARY_ADVICE: Advice = {
   createTopic: () => 'with the option "topics"',
   setConfig: (name, value) => `set ${name}=${value} in the option "config"`,
-  awaitConsumer: "wait for the group's ready() before producing",
+  awaitConsumer: () => "wait for the group's ready() before producing",
 };
 
 /** Returns the failure report of the brokers in this process. */

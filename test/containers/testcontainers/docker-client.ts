@@ -35,7 +35,15 @@ export class DockerRun {
       DOCKER_HOST: `unix://${daemonPath}`,
       TESTCONTAINERS_HOST_OVERRIDE: '127.0.0.1',
     };
-    const args = ['run', '--testcontainers', ...options, '--', 'sh', '-c', 'env; echo ready; cat'];
+    const args = [
+      'run',
+      '--testcontainers',
+      ...options,
+      '--',
+      'sh',
+      '-c',
+      'env; echo ready; exit $(cat)',
+    ];
     const program = new Program(args, { env, stdio: 'pipe' });
     await until('the command', 60_000, () => {
       if (program.child.exitCode !== null) throw new Error(program.output);
@@ -45,9 +53,9 @@ export class DockerRun {
   }
 
   /** Ends the command, and returns all output. */
-  async end(): Promise<string> {
+  async end(exitCode: number = 0): Promise<string> {
     const closed = new Promise((resolve) => this.program.child.once('close', resolve));
-    this.program.child.stdin!.end();
+    this.program.child.stdin!.end(String(exitCode));
     await closed;
     return this.program.output;
   }

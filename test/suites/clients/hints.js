@@ -27,12 +27,10 @@ const CALLS = {
 
 /** `readers` are the programs of ready.js, whose members start at the end of the log. */
 export async function runHintsSuite(context, readers) {
-  for (const [call, name] of Object.entries(CALLS))
+  const isSelected = (name) => new RegExp(context.pattern).test(name);
+  for (const [call, name] of Object.entries(CALLS).filter(([it]) => isSelected(it)))
     await runCase(context, call, () => checkCall(call, name));
-  await runCase(context, 'kafka-go-watching-group', async () => {
-    await runCall('kafka-go-watching-group', KAFKAS_RESPONSES, 0);
-  });
-  for (const reader of readers)
+  for (const reader of readers.filter(([it]) => isSelected(`${it}-skips`)))
     await runCase(context, `${reader[0]}-skips`, () => checkSkips(reader));
 }
 

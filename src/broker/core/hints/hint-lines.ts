@@ -26,7 +26,8 @@ export type Advice = {
   /** Completes "create the topic first". Null if no option does it. */
   createTopic(topic: string): string | null;
   setConfig(name: string, value: string): string;
-  readonly awaitConsumer: string;
+  /** `firstFetch` is the library's term for the moment from which a consumer has its position. */
+  awaitConsumer(firstFetch: string): string;
 };
 
 type Filters = {
@@ -123,7 +124,7 @@ function skipLine(skip: Skip, advice: Advice): string {
     ? `share group ${names} ${skipped}. Produce after the consumer's first fetch, ` +
         'or set the group config share.auto.offset.reset=earliest'
     : `group ${names} (${clientText(clientId)}) ${skipped}. ` +
-        `${sentence(advice.awaitConsumer)}, or use ${termsOf(library).earliest}`;
+        `${sentence(advice.awaitConsumer(termsOf(library).firstFetch))}, or use ${termsOf(library).earliest}`;
 }
 
 function lateMemberLine(member: LateMemberEvent, advice: Advice): string {

@@ -1,7 +1,7 @@
 /** Reports the errors in responses, and the successes that may show a client to have recovered from one. */
 import { ApiKey } from '../../../protocol/api-keys.ts';
 import { hasTrait } from '../../../protocol/libraries/known-clients.ts';
-import type { ClientEventListener } from '../../core/hints/client-events.ts';
+import { type ClientEventListener, keyOf } from '../../core/hints/client-events.ts';
 import { isHandledError, isIgnoredApi } from '../../core/hints/last-errors.ts';
 import type { NodeView } from '../../node/node-view.ts';
 import { errorsIn, type LocatedError, successfulTopics } from '../response-errors.ts';
@@ -11,6 +11,8 @@ const TOPICS_MAX = 100;
 const MESSAGE_CHARS_MAX = 200;
 /** A broker does not know the errors of the other brokers, so in a cluster it repeats each API's success at this interval. */
 const REPEAT_MS = 1000;
+/** A client that retries without a backoff yields one event in this time. */
+const SAME_ERROR_MS = 50;
 
 export class Outcomes {
   private readonly node: NodeView;
@@ -34,7 +36,11 @@ export class Outcomes {
   }
 
   private onError(from: WatchedConnection, apiKey: number, error: LocatedError): void {
+    const key = keyOf(apiKey, error.errorCode, this.topicOf(error) ?? '');
+    const { nowMs } = this.node;
+    if (from.lastError?.key === key && nowMs - from.lastError.atMs < SAME_ERROR_MS) return;
     this.errorCount++;
+    from.lastError = { key, atMs: nowMs };
     from.hasHadError = true;
     // A client that knows several brokers may retry on any of them.
     const hasOneBroker = this.node.image.brokers.size === 1 || !from.hasHadMetadata;
@@ -58,6 +64,7 @@ export class Outcomes {
     const isDue = last !== undefined && image.brokers.size > 1 && nowMs - last.atMs >= REPEAT_MS;
     const isAboutOthers = apiKey === ApiKey.Metadata || apiKey === ApiKey.CreateTopics;
     if (last?.errorCount === errorCount && !isDue && !isAboutOthers) return;
+    from.lastError = null;
     from.successes[apiKey] = { errorCount, atMs: nowMs };
     const topics = successfulTopics(apiKey, response, TOPICS_MAX).flatMap(
       (it) => this.topicOf(it) ?? [],

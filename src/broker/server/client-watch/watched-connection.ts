@@ -25,6 +25,8 @@ export class WatchedConnection {
   /** The ticket of the last response that fault injection has changed. */
   faultyTicket: number = 0;
   hasHadError: boolean = false;
+  /** The last reported error, until a success has been reported. */
+  lastError: { readonly key: string; readonly atMs: number } | null = null;
   hasHadMetadata: boolean = false;
   /** By API key, the broker's count of errors and the time when a success was last reported. */
   readonly successes: ({ errorCount: number; atMs: number } | undefined)[] = [];

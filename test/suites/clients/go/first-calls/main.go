@@ -20,11 +20,10 @@ var (
 	ctx    = context.Background()
 )
 
-// assignment succeeds if the group's first or, with a watch, second generation has a partition. A Reader uses a ConsumerGroup.
-func assignment(watches bool) error {
+// assignment succeeds if the group's first generation has a partition. A Reader uses a ConsumerGroup.
+func assignment() error {
 	members, err := kafka.NewConsumerGroup(kafka.ConsumerGroupConfig{
 		ID: group, Brokers: []string{broker}, Topics: []string{topic}, JoinGroupBackoff: 100 * time.Millisecond,
-		WatchPartitionChanges: watches, PartitionWatchInterval: 100 * time.Millisecond,
 	})
 	if err != nil {
 		return err
@@ -35,7 +34,7 @@ func assignment(watches bool) error {
 		if err == nil && len(generation.Assignments[topic]) > 0 {
 			return nil
 		}
-		if err == nil && !watches {
+		if err == nil {
 			return errors.New("no partitions")
 		}
 	}
@@ -46,7 +45,7 @@ var calls = map[string]func() error{
 		writer := kafka.Writer{Addr: kafka.TCP(broker), Topic: topic, AllowAutoTopicCreation: true, BatchSize: 1}
 		return writer.WriteMessages(ctx, kafka.Message{Value: []byte("a")})
 	},
-	"kafka-go-group": func() error { return assignment(false) },
+	"kafka-go-group": assignment,
 	"kafka-go-offsets": func() error {
 		client := kafka.Client{Addr: kafka.TCP(broker)}
 		response, err := client.OffsetFetch(ctx, &kafka.OffsetFetchRequest{GroupID: group, Topics: map[string][]int{topic: {0}}})
@@ -62,7 +61,6 @@ var calls = map[string]func() error{
 		}
 		return err
 	},
-	"kafka-go-watching-group": func() error { return assignment(true) },
 	"sarama-producer": func() error {
 		config := sarama.NewConfig()
 		config.Producer.Return.Successes = true
