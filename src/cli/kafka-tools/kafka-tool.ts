@@ -22,7 +22,10 @@ export type KafkaTool = {
   /** The first line of the usage text. */
   readonly about: string;
   readonly options: OptionTable;
-  /** The long option for each short one, such as `controller-id` for `-i`. */
+  /**
+   * The long option for each short one, such as `controller-id` for `-i`. Only the tools that use argparse4j in Kafka have
+   * this table. The others accept a long option with one dash.
+   */
   readonly shortNames?: { readonly [letter: string]: string };
   /** For each option, the actions that use it. With any other action, the tool reports that the option has no effect. */
   readonly actionsByOption?: { readonly [option: string]: readonly string[] };

@@ -25,7 +25,7 @@ export function replaceRemovedOptions(
   words: readonly string[],
 ): readonly string[] {
   const { replaced, zookeeper } = renameRemovedOptions(table, words);
-  const hasBroker = replaced.some((it) => /^--bootstrap-server(?:=|$)/.test(it));
+  const hasBroker = replaced.some((it) => /^--?bootstrap-server(?:=|$)/.test(it));
   if (zookeeper === undefined || hasBroker) return replaced;
   const server = findBootstrapServers(process.env) ?? findLocalServer(zookeeper);
   if (server === undefined) {
@@ -47,7 +47,7 @@ export function renameRemovedOptions(
   const replaced: string[] = [];
   let zookeeper: string | undefined;
   for (let at = 0; at < words.length; at++) {
-    const [, name = '', attached] = /^--([^=]+)(?:=(.*))?$/s.exec(words[at]!) ?? [];
+    const [, name = '', attached] = /^--?([^=]+)(?:=(.*))?$/s.exec(words[at]!) ?? [];
     const newName = NEW_NAMES.get(name) ?? '';
     if (ZOOKEEPER_OPTIONS.includes(name) && 'bootstrap-server' in table) {
       zookeeper = (attached ?? words[++at] ?? '').replace(/^zookeeper\.connect=/, '');

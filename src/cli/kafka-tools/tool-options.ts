@@ -1,5 +1,5 @@
 /**
- * Parses options as Apache Kafka's tools do (joptsimple, but without abbreviations): `--name value`, `--name=value`,
+ * Parses options as Apache Kafka's tools do (joptsimple, but without abbreviations): `--name value`, `--name=value`, the same with one dash,
  * flags, and options with an optional value. Error messages match Kafka's, because scripts depend on them.
  */
 
@@ -42,7 +42,7 @@ export class ToolOptions {
   static parse(
     table: OptionTable,
     words: readonly string[],
-    shortNames: { readonly [letter: string]: string } = {},
+    shortNames?: { readonly [letter: string]: string },
   ): ToolOptions {
     const given: [string, string | null][] = [];
     const rest: string[] = [];
@@ -58,7 +58,7 @@ export class ToolOptions {
         continue;
       }
       const [, typed = '', attached] = /^--?([^=]+)(?:=(.*))?$/s.exec(word) ?? [];
-      const name = word.startsWith('--') ? typed : (shortNames[typed] ?? '');
+      const name = word.startsWith('--') || !shortNames ? typed : (shortNames[typed] ?? '');
       const option = Object.hasOwn(known, name) ? known[name] : undefined;
       if (option === undefined) {
         throw new UsageError(`${typed === '' ? word : typed} is not a recognized option`);

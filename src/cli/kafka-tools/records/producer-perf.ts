@@ -19,6 +19,7 @@ const TURN_RECORDS = 500;
 
 export const producerPerfTool: KafkaTool = {
   about: 'This tool is used to verify the producer performance.',
+  shortNames: {},
   options: {
     ...CONNECTION_OPTIONS,
     topic: ['topic', 'The topic to produce to.'],
