@@ -120,6 +120,13 @@ describe('rpk', () => {
     expect(await run(`rpk cluster health -X admin.hosts=${host}`)).toMatch(/^Healthy: +true/m);
   });
 
+  it('the admin API lists the brokers for Redpanda Console', async () => {
+    const response = await fetch(`${broker.adminUrl}/v1/brokers`);
+    expect(await response.json()).toEqual([
+      { node_id: 1, membership_status: 'active', is_alive: true },
+    ]);
+  });
+
   it('rpk warns about each -X option that it ignores, without its value', async () => {
     const line = `rpk topic list -X pass=secret -Xbrokers=${broker.bootstrapServers} -X=globals.retry_timeout=1s`;
     const { stdout, stderr } = await runCommand(line.split(' '), [], runCommandLine);

@@ -130,6 +130,7 @@ const MONITORING: readonly Row[] = [
   ['GET /health/cluster', 'open'],
   ['GET /v1/status/ready', 'open'],
   ['GET /v1/cluster/health_overview', 'open'],
+  ['GET /v1/brokers', 'open'],
   ['GET /metrics', 'open'],
   ['GET /inspect/tickets', 'open'],
   ['GET /inspect/tickets/:ticket', 'open', MISSING],

@@ -26,4 +26,10 @@ export function addRedpandaHealth(app: FastifyInstance, view: ProcessView): void
       nodes_down: down,
     };
   });
+  // Redpanda Console exits at startup without this route.
+  app.get('/v1/brokers', () =>
+    [...(view.broker?.image.brokers ?? [])]
+      .sort(([a], [b]) => a - b)
+      .map(([id, { fenced }]) => ({ node_id: id, membership_status: 'active', is_alive: !fenced })),
+  );
 }
