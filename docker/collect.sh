@@ -59,8 +59,9 @@ for mode in standalone distributed; do
 done
 ln -s cub "$image/usr/local/bin/ub"
 for name in rpk nc curl; do ln -s "/usr/local/bin/$name" "$image/usr/bin/$name"; done
-# The tools and start scripts of Bitnami's and wurstmeister's images.
-mkdir -p "$image/opt/bitnami/kafka"
+# The tools and start scripts of Bitnami's, Debezium's and wurstmeister's images.
+mkdir -p "$image/opt/bitnami/kafka" "$image/kafka"
+ln -s /opt/kafka/bin "$image/kafka/bin"
 ln -s /opt/kafka/bin "$image/opt/bitnami/kafka/bin"
 for script in opt/bitnami/scripts/kafka/run.sh run.sh usr/bin/start-kafka.sh; do
   ln -s /etc/kafka/docker/run "$image/$script"

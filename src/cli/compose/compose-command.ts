@@ -18,14 +18,19 @@ export function addCompose(program: Command): void {
       'leave a service its own image; may be repeated (default: $ODRADEK_KEEP)',
     )
     .option(
+      '--replace <service>',
+      'replace a Debezium broker that already has data; may be repeated',
+    )
+    .option(
       '--short-waits',
       "shorten Kafka's rebalance and Fetch waits (default: $ODRADEK_SHORT_WAITS)",
     )
     .allowUnknownOption()
     .addHelpText(
       'after',
-      "\nThe project's files and real Kafka's data stay as they are. This needs Docker Compose 2.26 or newer." +
+      "\nOdradek edits no file, and its containers never get real Kafka's data. This needs Docker Compose 2.26 or newer." +
         '\nOptions such as -f, -p, --profile and --env-file work as in docker compose, whose --help lists them.' +
+        '\nODRADEK_IMAGE_ALIASES=OWN=KNOWN declares that an image of your own is one that Odradek replaces.' +
         '\nWithout Docker, use odradek start --compose.',
     )
     .action((_, __, command: Command) => command.help());

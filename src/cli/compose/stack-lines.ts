@@ -18,7 +18,7 @@ const SERVICES = [
 
 export function stackLines(
   stack: ComposeStack,
-  { files, envFiles = [] }: ProjectChoice,
+  { files, envFiles = [], profiles }: ProjectChoice,
   { sharedNetworks }: ComposeProject,
 ): string[] {
   const rows = stack.services.flatMap((it) => rowsOf(it, stack).map((row) => [it.name, ...row]));
@@ -27,6 +27,7 @@ export function stackLines(
   const options = [
     ...files.flatMap((it) => ['-f', it]),
     ...envFiles.flatMap((it) => ['--env-file', it]),
+    ...profiles.flatMap((it) => ['--profile', it]),
   ];
   const command = (program: string, ...words: string[]): string =>
     [program, 'compose', ...[...options, 'up', ...words].map(shellWord)].join(' ');

@@ -21,6 +21,7 @@ import {
 } from '../../containers/image/redpanda-options.ts';
 import { ROOT_LOG_LEVEL, rootLogLevel } from '../../containers/image/root-log-level.ts';
 import { commandOutput, containerFiles } from '../../containers/image/runtime/container-system.ts';
+import { discardExpiredRecords } from '../../containers/image/runtime/expired-records.ts';
 import { withImage } from '../../containers/image/runtime/image-plan.ts';
 import { INIT_SCRIPT } from '../../containers/image/wurstmeister-variables.ts';
 import type { Environment } from '../../platform/config/config-sources.ts';
@@ -90,6 +91,7 @@ export async function runContainer(
   }
   if (variables[INIT_SCRIPT] && configFile === undefined)
     printWarning(`${INIT_SCRIPT} is ignored: run its commands in the container's command`);
+  discardExpiredRecords(process.env, (text) => printWarning(text, 'note'));
   const image = kafkaBroker(
     {
       environment,
@@ -112,7 +114,18 @@ export async function runContainer(
   }
   const level = givenFlags.includes('--log-level') ? undefined : variables[ROOT_LOG_LEVEL];
   const logLevel = rootLogLevel(level, (text) => printNote(`odradek: ${text}`)) ?? options.logLevel;
-  await start({ ...startOptions, logLevel });
+  await start({ ...startOptions, logLevel }).catch(withComposeAdvice);
+}
+
+/** Under `odradek compose`, the image's tag chooses the Kafka release, and the user cannot pass options. */
+function withComposeAdvice(error: unknown): never {
+  const replaced = process.env[REPLACES_VARIABLE];
+  if (replaced && error instanceof Error)
+    error.message = error.message.replace(
+      /use --memory or a new data directory.*/,
+      `the records are newer than ${replaced}. Go back to the earlier tag, or delete this container's volume`,
+    );
+  throw error;
 }
 
 /** Applies the defaults and the former names of the image that `odradek compose` has replaced, which it names in a variable. */
@@ -189,6 +202,7 @@ async function runService(
 
 /** Implements `rpk redpanda start`: starts a broker with Redpanda's arguments. */
 export async function startAsRedpanda(words: readonly string[]): Promise<void> {
+  discardExpiredRecords(process.env, (text) => printWarning(text, 'note'));
   const flags = withRedpandaVariables(words, process.env, printWarning);
   const options = redpandaOptions(flags, containerFiles(), hostname(), printWarning);
   warnOfKafkaVariables(process.env, printWarning);

@@ -266,7 +266,7 @@ export class ComposeStack {
     }
     if (taken.length > 0)
       throw new UserError(
-        `${taken.join('\n')}\nIf the stack already runs, stop it with odradek stop or docker compose stop`,
+        `${taken.join('\n')}\nIf the stack already runs, stop it with odradek stop, or find its containers with docker ps`,
       );
   }
 

@@ -1,5 +1,11 @@
 /** Translates a service of a Compose file to a container of the stack. */
-import { findUtilityImage, type Image, otherImage, workingDirectoryOf } from '../image/images.ts';
+import {
+  DEBEZIUM_KAFKA,
+  findUtilityImage,
+  type Image,
+  otherImage,
+  workingDirectoryOf,
+} from '../image/images.ts';
 import type { ContainerDescription } from '../stack/container.ts';
 import type { PlannedService } from './roles.ts';
 import { peerListsOf } from './script-text.ts';
@@ -33,6 +39,7 @@ export function describeContainer(service: PlannedService): ContainerDescription
 /** Adds the words that an image's own entry point would add. */
 function withImageProgram({ kind, name }: Image, command: readonly string[]): readonly string[] {
   const [first = ''] = command;
+  if (DEBEZIUM_KAFKA.test(name) && first === 'start') return [];
   if (kind === 'redpanda' && /^start\b/.test(first)) return ['redpanda', ...command];
   return name.includes('curl') && /^-|:/.test(first) ? ['curl', ...command] : command;
 }

@@ -5,6 +5,7 @@ import { UserError } from '../../base/user-error.ts';
 import { listUserDirectory } from '../../platform/files/user-file.ts';
 import { pathWord } from '../../platform/process/shell-word.ts';
 import { containerRole } from '../image/container-role.ts';
+import { aliasAdvice, DECLARE_OWN_IMAGE } from '../image/image-aliases.ts';
 import { findUtilityImage, splitReference } from '../image/images.ts';
 import { anyOf } from '../shell/patterns.ts';
 import { type ComposeProject, readProject } from './file/project.ts';
@@ -32,7 +33,7 @@ export const TOOLBOX_IMAGE: RegExp =
 export const STARTS_SERVER: RegExp = anyOf(
   /\/docker\/(?:run|launch)\b|start-kafka\.sh|(?:\s|bitnami\S*)\/run\.sh/,
   /(?:server|registry|rest)-start|connect-(?:distributed|standalone)|zkServer/,
-  /redpanda\s+start|^start\b/,
+  /redpanda\s+start|(?:^|docker-entrypoint\.sh )start\b/,
 );
 const KAFKA_TOOL = anyOf(
   /(?<![\w.-])kafka-(?:topics|configs|acls|consumer-groups|broker-api-versions|reassign-partitions)(?![\w-])/,
@@ -257,11 +258,13 @@ function noBrokerError(project: ComposeProject, kept: readonly ComposeService[])
   );
   if (foreign === undefined || (isBroker(foreign) && !foreign.isBuilt))
     return new UserError(
-      `${shownPath(files[0]!)} has no Kafka broker to start${siblingAdvice(project)}`,
+      `${shownPath(files[0]!)} has no Kafka broker to start${siblingAdvice(project) || `. ${DECLARE_OWN_IMAGE}`}`,
     );
   const reason = foreign.isBuilt ? 'is built from a Dockerfile' : `uses the image ${foreign.image}`;
   return new UserError(
     `${foreign.where}: the broker ${foreign.name} ${reason}, which Odradek does not replace. ` +
-      'If it behaves like apache/kafka, confluentinc/cp-kafka or bitnami/kafka, set that image in an override file',
+      (foreign.image === ''
+        ? `Give it a name with "image:". ${aliasAdvice('NAME')}`
+        : aliasAdvice(foreign.image)),
   );
 }

@@ -31,9 +31,12 @@ export function peerListsOf(service: ComposeService): string[] {
 
 /** Returns a broker's command, scripts and properties files, with the values of its variables. */
 export function configText(service: ComposeService): string {
-  const expand = (text: string): string =>
-    text.replace(/\$\{?(\w+)\}?/g, (all, name) => service.environment.get(name) ?? all);
+  const expand = (text: string): string => withVariables(text, service);
   // Apache's image reads this file without being told to.
   const command = [...(service.command ?? []).map(expand), '/mnt/shared/config/server.properties'];
   return expand(scriptText({ ...service, command }, SCRIPT_OR_CONFIG));
+}
+
+export function withVariables(text: string, { environment }: ComposeService): string {
+  return text.replace(/\$\{?(\w+)\}?/g, (all, name) => environment.get(name) ?? all);
 }

@@ -1,5 +1,6 @@
-/** Recognizes a service's image. Compose files use two that Odradek does not replace for Testcontainers. */
-import { findImage, type Image, splitReference } from '../image/images.ts';
+/** Recognizes a service's image. Compose files use three that Odradek does not replace for Testcontainers. */
+import { DEBEZIUM_KAFKA, findImage, type Image, splitReference } from '../image/images.ts';
+import { debeziumBroker } from './debezium-broker.ts';
 import type { ComposeService } from './file/service.ts';
 import { MountedFiles } from './mounted-files.ts';
 import { KAFKA_HOME, sampleConfigs } from './sample-configs.ts';
@@ -26,6 +27,10 @@ export function imageOf(service: ComposeService): Image | null {
       vendor: 'obsidiandynamics',
       variables: OBSIDIAN_DEFAULTS,
     };
+  if (DEBEZIUM_KAFKA.test(name))
+    return /^(?:start)?$|docker-entrypoint\.sh start/.test(scriptText(service).trim())
+      ? debeziumBroker(service)
+      : null;
   if (!STRIMZI.test(name)) return findImage(name);
   const script = scriptText(service);
   const version = splitReference(name).tag.split('-kafka-')[1] ?? 'latest';
@@ -34,7 +39,7 @@ export function imageOf(service: ComposeService): Image | null {
   return script.includes('zookeeper-server-start') ? { ...findImage('zookeeper')!, name } : null;
 }
 
-/** Adds the image's working directory and sample configs, and removes the variables that only restart its JVM. */
+/** Adds the image's working directory, variables and sample configs, and removes the variables that only restart its JVM. */
 export function withImageDefaults(given: ComposeService): ComposeService {
   if (OBSIDIAN.test(given.image)) {
     const variables = [...given.environment].filter(([it]) => !it.startsWith('KAFKA_RESTART_'));
@@ -44,6 +49,8 @@ export function withImageDefaults(given: ComposeService): ComposeService {
     ? { ...given, workingDir: given.workingDir || KAFKA_HOME }
     : given;
   const image = imageOf(service);
+  if (image !== null && DEBEZIUM_KAFKA.test(image.name))
+    return { ...service, environment: new Map([...service.environment, ...image.variables]) };
   if (image?.vendor !== 'apache' || !scriptText(service).includes('kafka-server-start'))
     return service;
   const files = new MountedFiles(service.mounts);

@@ -18,6 +18,7 @@ export type Cluster = {
 
 /** ZooKeeper numbers the brokers without an id from here on. */
 const FIRST_GENERATED_ID = 1001;
+const FAILOVER_VOTERS_MIN = 3;
 
 /** Returns a config from a broker's variables. `name` is the variable without its prefix, such as `BROKER_ID`. */
 export function settingOf({ environment }: PlannedService, name: string): string {
@@ -71,12 +72,8 @@ export function quorumVariables(
   { brokers }: Cluster,
   all: Services,
 ): Record<string, string> {
-  const chrootOf = (it: PlannedService): string =>
-    parseZookeeperConnect(zookeeperConnectOf(it)).chroot;
-  if (zookeeperConnectOf(broker) === '') return {};
-  const members = brokers.filter(
-    (it) => zookeeperConnectOf(it) && chrootOf(it) === chrootOf(broker),
-  );
+  const members = sharersOf(broker, brokers);
+  if (members.length === 0) return {};
   const idOf = (it: PlannedService): string =>
     /^\d+$/.exec(settingOf(it, 'BROKER_ID') || settingOf(it, 'NODE_ID'))?.[0] ??
     String(FIRST_GENERATED_ID + members.indexOf(it));
@@ -89,6 +86,25 @@ export function quorumVariables(
     [`${prefix}_BROKER_ID`]: idOf(broker),
     KAFKA_CONTROLLER_QUORUM_VOTERS: votersAmong(members, all).map(addressOf).join(),
   };
+}
+
+/** Returns whether the other brokers stop working with this one, although they did not with ZooKeeper. */
+export function isIndispensable(
+  broker: PlannedService,
+  { brokers }: Cluster,
+  all: Services,
+): boolean {
+  const members = sharersOf(broker, brokers);
+  const voters = members.length > 1 ? votersAmong(members, all) : [];
+  return voters.length < FAILOVER_VOTERS_MIN && voters.includes(broker);
+}
+
+/** Returns the brokers that share a ZooKeeper and a path in it with `broker`, including itself. */
+function sharersOf(broker: PlannedService, brokers: Services): Services {
+  const chrootOf = (it: PlannedService): string =>
+    parseZookeeperConnect(zookeeperConnectOf(it)).chroot;
+  if (zookeeperConnectOf(broker) === '') return [];
+  return brokers.filter((it) => zookeeperConnectOf(it) && chrootOf(it) === chrootOf(broker));
 }
 
 /** Returns the plaintext listeners at which a client's container reaches the brokers. */

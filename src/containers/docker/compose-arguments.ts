@@ -4,6 +4,8 @@
  */
 import { parseArgs } from 'node:util';
 import { UserError } from '../../base/user-error.ts';
+import type { ComposeProject } from '../compose/file/project.ts';
+import { entriesOf as listOf } from '../image/container-listeners.ts';
 
 type Words = readonly string[];
 
@@ -14,6 +16,8 @@ export type ComposeArguments = {
   readonly passed: Words;
   /** Empty if there is none. */
   readonly command: string;
+  /** The command and the words after it, as the user typed them. */
+  readonly typed: Words;
   /** The words after the command, without the option that sets `pullPolicy`. */
   readonly rest: Words;
   /** The options after the command. */
@@ -27,7 +31,7 @@ export type ComposeArguments = {
 type Token = NonNullable<ReturnType<typeof parseArgs>['tokens']>[number];
 
 /** Each entry is `[SHORT,]LONG`, followed by `=` if the option takes a value. */
-const OWN_OPTIONS = 'image= keep= short-waits';
+const OWN_OPTIONS = 'image= keep= replace= short-waits';
 const FILE_OPTIONS = 'f,file= env-file= p,project-name=';
 const GLOBAL_OPTIONS = `${OWN_OPTIONS} ${FILE_OPTIONS} profile= project-directory= ansi= no-ansi progress= parallel=
   all-resources compatibility dry-run verbose h,help v,version`;
@@ -73,7 +77,33 @@ export function parseComposeArguments(words: Words): ComposeArguments {
   const passed = [...options].flatMap(([name, values]) =>
     withheld.includes(name) ? [] : values.map((it) => `--${name}=${it}`),
   );
-  return { options, passed, ...parseCommand(words[at] ?? '', words.slice(at + 1)) };
+  const typed = words.slice(at);
+  return { options, passed, typed, ...parseCommand(typed[0] ?? '', typed.slice(1)) };
+}
+
+export function keptServices({ options }: ComposeArguments, project: ComposeProject): Words {
+  return options.get('keep') ?? listOf(project.variable('ODRADEK_KEEP'));
+}
+
+/** Returns Odradek's own options, except `--keep`. */
+export function ownOptions({ options }: ComposeArguments): string[] {
+  return entriesOf(OWN_OPTIONS).flatMap(({ name }) =>
+    name === 'keep' ? [] : (options.get(name) ?? []).map((it) => `--${name}=${it}`),
+  );
+}
+
+export function createsContainers({ command }: ComposeArguments): boolean {
+  return /^(?:up|create|run|scale|watch)$/.test(command);
+}
+
+export function startsContainers({ command }: ComposeArguments): boolean {
+  return /^(?:up|run|start|restart|scale|watch)$/.test(command);
+}
+
+export function deletesVolumes({ command, commandOptions }: ComposeArguments): boolean {
+  return (
+    /^(?:down|rm)$/.test(command) && ['volumes', 'volume'].some((it) => hasFlag(commandOptions, it))
+  );
 }
 
 /** Returns whether a flag is given, and not turned off as in `--volumes=false`. */
@@ -81,7 +111,10 @@ export function hasFlag(options: ReadonlyMap<string, Words>, name: string): bool
   return /^(?:1|t|true)$/i.test(options.get(name)?.at(-1) ?? '');
 }
 
-function parseCommand(command: string, words: Words): Omit<ComposeArguments, 'options' | 'passed'> {
+function parseCommand(
+  command: string,
+  words: Words,
+): Omit<ComposeArguments, 'options' | 'passed' | 'typed'> {
   const known = `${COMMAND_OPTIONS.get(command) ?? ''} dry-run help`;
   const all = tokensOf(words, known);
   // The words after the service of `run` and `exec` belong to the container's command.

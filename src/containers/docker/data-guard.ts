@@ -4,10 +4,18 @@
  */
 import { UserError } from '../../base/user-error.ts';
 import { type ComposeProject, isTrue } from '../compose/file/project.ts';
-import { findImage } from '../image/images.ts';
+import { findAlias } from '../image/image-aliases.ts';
+import { Advice, commandLine, removeCommands, stopCommand } from './advice.ts';
 import { withDependencies } from './clusters.ts';
-import { type ComposeArguments, hasFlag } from './compose-arguments.ts';
+import {
+  type ComposeArguments,
+  createsContainers,
+  deletesVolumes,
+  hasFlag,
+  startsContainers,
+} from './compose-arguments.ts';
 import type { ProjectContainer } from './docker-cli.ts';
+import { recognizeServer, recognizeService } from './kafka-parts.ts';
 import type { ServicePlan } from './project-plan.ts';
 
 /** These commands create, start, enter and remove no container. Any other may, including one that a later Compose adds. */
@@ -15,7 +23,6 @@ const HARMLESS_COMMANDS: readonly string[] = [
   ...'attach build commit config convert events export images kill'.split(' '),
   ...'logs pause port ps pull push stats stop top unpause volumes wait'.split(' '),
 ];
-const SERVER_NAME = /(?:kafka|broker|controller|zoo|zookeeper|redpanda)(?:[-_]?\d+|[-_][a-z])?$/;
 
 export function isHarmless(args: ComposeArguments): boolean {
   return HARMLESS_COMMANDS.includes(args.command) && !dropsProject(args);
@@ -47,12 +54,6 @@ function dropsProject({ command, commandOptions }: ComposeArguments): boolean {
   return command === 'wait' && hasFlag(commandOptions, 'down-project');
 }
 
-function deletesVolumes({ command, commandOptions }: ComposeArguments): boolean {
-  return (
-    /^(?:down|rm)$/.test(command) && ['volumes', 'volume'].some((it) => hasFlag(commandOptions, it))
-  );
-}
-
 /** Returns the services that a command may create, start, enter or remove. */
 export function affectedServices(
   args: ComposeArguments,
@@ -80,6 +81,7 @@ export function guardData(
   project: ComposeProject,
   plans: readonly ServicePlan[],
   containers: readonly ProjectContainer[],
+  advice: Advice = new Advice(args, project),
 ): void {
   if (isHarmless(args)) return;
   const { command, commandOptions } = args;
@@ -92,66 +94,56 @@ export function guardData(
     const plan = plans.find(({ name }) => name === container.service);
     if (plan !== undefined)
       return plan.replacement !== undefined && (removesOrphans || affected.includes(plan));
-    return removesOrphans && mayBeKafka(container);
+    const image = findAlias(project.aliases, container.image) ?? container.image;
+    return removesOrphans && recognizeServer(container.service, image) !== null;
   };
   const real = containers.filter((it) => !it.isOurs && isAtRisk(it));
-  if (real.length > 0) throw realContainersError(args, real, project, plans);
-  if (startsContainers(args)) refuseRunningBroker(command, plans, containers);
-  if (deletesVolumes(args)) refuseRealVolumes(command, affected, plans);
+  const running = startsContainers(args) ? runningBrokers(plans, containers) : [];
+  if (real.length > 0)
+    throw realContainersError(args, [...new Set([...real, ...running])], containers, plans, advice);
+  if (running[0] !== undefined)
+    throw new UserError(
+      [
+        `${command} was not run, because its containers could write to the real broker ${running[0].name} (${running[0].image}).`,
+        way('Stop it, and then repeat your command', ...stopCommand(running)),
+        way('Or go on with real Kafka', advice.plain()),
+      ].join('\n'),
+    );
+  if (deletesVolumes(args)) refuseRealVolumes(command, affected, plans, advice);
   if (args.services === null && project.hasNameVariable && needsValidFiles(args, project))
     throw new UserError(
       `${command} was not run, because Odradek cannot read its options. ` +
-        `Check them with docker compose ${command} --help, and give each flag without a value`,
+        `Give each flag without a value, and check them with:\n    ${advice.plainHelp()}`,
     );
-  refuseScaling(args, plans);
+  refuseScaling(args, plans, advice);
 }
 
 /**
- * Guards `exec` and `cp` in a project that Compose finds by its name alone.
+ * Guards `exec` and `cp` in a project that Compose finds by its name alone. `plain` is the user's command for Compose.
  * @throws {UserError} If the command may enter a container of real Kafka.
  */
-export function guardEntry(args: ComposeArguments, containers: readonly ProjectContainer[]): void {
-  const real = containers.find(
-    (it) => !it.isOurs && mayBeKafka(it) && !isClient(it) && mayEnter(args, it.service),
-  );
+export function guardEntry(
+  args: ComposeArguments,
+  containers: readonly ProjectContainer[],
+  plain: readonly string[] = [],
+): void {
+  const isServer = ({ service, image }: ProjectContainer): boolean =>
+    (recognizeServer(service, image) ?? 'possible') !== 'possible';
+  const real = containers.find((it) => !it.isOurs && isServer(it) && mayEnter(args, it.service));
   if (real !== undefined)
     throw new UserError(
       `${args.command} was not run, because ${real.name} (${real.image}) may hold real Kafka's data. ` +
-        `Name the project's file with --file, or use docker compose ${args.command}`,
+        `Name the project's file with --file, or go on with real Kafka:\n    ${commandLine(plain)}`,
     );
 }
 
-/** An image whose tag has moved on is listed by its id, so the name of the service counts too. */
-function mayBeKafka({ image, service }: ProjectContainer): boolean {
-  return findImage(image) !== null || /kafka|broker|zoo|redpanda/.test(service);
-}
-
-/** Recognizes a service such as `kafka-ui`, whose image is not Kafka's, and whose name does not end as that of a server. */
-function isClient({ image, service }: ProjectContainer): boolean {
-  const isImageId = /^(?:sha256:)?[\da-f]{12,}$/.test(image);
-  return !isImageId && findImage(image) === null && !SERVER_NAME.test(service);
-}
-
-function startsContainers({ command }: ComposeArguments): boolean {
-  return /^(?:up|run|start|restart|scale|watch)$/.test(command);
-}
-
 /** A client need not depend on the broker, and would write to real Kafka under the name that the user takes for Odradek's. */
-function refuseRunningBroker(
-  command: string,
+function runningBrokers(
   plans: readonly ServicePlan[],
   containers: readonly ProjectContainer[],
-): void {
+): ProjectContainer[] {
   const replaced = plans.flatMap((it) => (it.part === 'broker' && it.replacement ? it.name : []));
-  const real = containers.filter(
-    (it) => !it.isOurs && it.isRunning && replaced.includes(it.service),
-  );
-  if (real[0] === undefined) return;
-  const services = real.map(({ service }) => service).join(' ');
-  throw new UserError(
-    `${command} was not run, because its containers could write to the real broker ${real[0].name} (${real[0].image}). ` +
-      `Stop it with docker compose stop ${services}, or go on with real Kafka: use docker compose ${command}`,
-  );
+  return containers.filter((it) => !it.isOurs && it.isRunning && replaced.includes(it.service));
 }
 
 /** A real broker cannot open its data without that of its ZooKeeper. */
@@ -159,17 +151,18 @@ function refuseRealVolumes(
   command: string,
   affected: readonly ServicePlan[],
   plans: readonly ServicePlan[],
+  advice: Advice,
 ): void {
   const isRealBroker = (it: ServicePlan): boolean => it.part === 'broker' && !it.replacement;
   const isRealZookeeper = (it: ServicePlan): boolean =>
-    (it.part === 'zookeeper' || it.image.includes('zookeeper')) && !it.replacement;
+    (it.part === 'zookeeper' || recognizeService(it) === 'zookeeper') && !it.replacement;
   if (!plans.some(isRealBroker)) return;
   const real = affected.find(isRealBroker) ?? affected.find(isRealZookeeper);
   if (real === undefined) return;
   const kind = isRealBroker(real) ? 'broker' : 'ZooKeeper';
   throw new UserError(
-    `${command} --volumes would delete the data of the real ${kind} ${real.name}, which Odradek never does. ` +
-      `Leave out --volumes, or use docker compose ${command} --volumes`,
+    `${command} --volumes would delete the data of the real ${kind} ${real.name}, so it was not run. ` +
+      `Leave out --volumes, or delete that data:\n    ${advice.plain()}`,
   );
 }
 
@@ -177,45 +170,66 @@ function refuseRealVolumes(
 function refuseScaling(
   { command, rest, commandOptions }: ComposeArguments,
   plans: readonly ServicePlan[],
+  advice: Advice,
 ): void {
-  for (const text of command === 'scale' ? rest : (commandOptions.get('scale') ?? [])) {
-    const [name, count] = text.split('=');
-    const plan = plans.find((it) => it.name === name);
-    if (Number(count) > 1 && plan?.part === 'broker' && plan.replacement !== undefined)
-      throw new UserError(
-        `cannot scale the broker ${name}: give each broker a service of its own, or add --keep ${name} to run the file's image`,
-      );
-  }
+  const scaled = (command === 'scale' ? rest : (commandOptions.get('scale') ?? [])).flatMap(
+    (text) => {
+      const [name, count] = text.split('=');
+      const plan = plans.find((it) => it.name === name);
+      return Number(count) > 1 && plan?.part === 'broker' && plan.replacement ? plan.name : [];
+    },
+  );
+  if (scaled.length > 0)
+    throw new UserError(
+      `cannot scale the broker ${scaled[0]}: give each broker a service of its own, or run the file's image:\n` +
+        `    ${advice.withOption('--keep', scaled)}`,
+    );
 }
 
+/** Returns a way out, with its commands on a line of their own. */
+function way(text: string, ...commands: string[]): string {
+  return `- ${text}:\n    ${commands.join(' && ')}`;
+}
+
+/** Offers only the ways after which the command can succeed. `all` has every container of the project. */
 function realContainersError(
   args: ComposeArguments,
-  containers: readonly ProjectContainer[],
-  project: ComposeProject,
+  real: readonly ProjectContainer[],
+  all: readonly ProjectContainer[],
   plans: readonly ServicePlan[],
+  advice: Advice,
 ): UserError {
-  const { command } = args;
-  const harm = entersContainers(args) ? 'enter' : 'change or remove';
-  const keeps = plans.flatMap(({ name }) =>
-    containers.some((it) => it.service === name) ? `--keep ${name}` : [],
-  );
+  const enters = entersContainers(args);
+  const services = [...new Set(real.map(({ service }) => service))];
+  const canKeep =
+    !deletesVolumes(args) && services.every((it) => plans.some(({ name }) => name === it));
   const named = plans.find(({ containerName }) => containerName !== '');
-  const beside = `run docker compose stop, and then use another project: odradek compose -p ${project.name}-odradek up`;
-  return new UserError(
-    [
-      `${command} was not run, because it could ${harm} containers that may hold real Kafka's data:`,
-      ...containers.map(({ name, image }) => `  ${name} (${image})`),
-      'Choose one of these:',
-      '- Remove them with docker compose down. Named volumes and bind mounts keep their data, and any other data is lost.',
-      named === undefined
-        ? `- Keep them: ${beside}`
-        : `- Keep them: remove container_name, as in ${named.where}, ${beside}`,
-      ...(keeps.length === 0
-        ? []
-        : [
-            `- If they are meant to keep their images: add ${keeps.join(' ')} before ${command}, as in every command`,
-          ]),
-      `- Go on with real Kafka: use docker compose ${command}`,
-    ].join('\n'),
-  );
+  const edit =
+    named === undefined ? '' : `. First remove each container_name, as in ${named.where}`;
+  const lines = [
+    `${args.command} was not run, because it could ${enters ? 'enter' : 'change or remove'} containers that may hold real Kafka's data:`,
+    ...real.map(({ name, image }) => `  ${name} (${image})`),
+    'Choose one of these:',
+    !enters &&
+      way(
+        'Remove them, and then repeat your command. Named volumes and bind mounts keep their data, and any other data is lost',
+        ...removeCommands(real),
+      ),
+    createsContainers(args) &&
+      way(
+        `Keep them stopped, and use another project${edit}`,
+        ...stopCommand(all),
+        advice.inOtherProject(),
+      ),
+    canKeep &&
+      way(
+        'If they are meant to keep their images, say so in every command',
+        advice.withOption('--keep', services),
+      ),
+    way(
+      `Go on with real Kafka${deletesVolumes(args) ? ', and delete its data' : ''}`,
+      advice.plain(),
+    ),
+  ];
+  return new UserError(lines.filter(Boolean).join('\n'));
 }

@@ -2,6 +2,7 @@
 
 import { UserError } from '../../base/user-error.ts';
 import { outputOf } from '../../platform/process/child-process.ts';
+import type { Generation } from './record-generations.ts';
 
 /** The oldest release that is tested. Those before 2.24.4 cannot read `!override` in the generated file. */
 const OLDEST_COMPOSE = [2, 26] as const;
@@ -12,6 +13,8 @@ const ARCHITECTURES: ReadonlyMap<string, NodeJS.Architecture> = new Map([
 ]);
 /** The label of the containers that run Odradek in place of another image, which is the label's value. */
 export const REPLACES_LABEL = 'odradek.replaces';
+export const GENERATION_LABEL = 'odradek.generation';
+export const DEFINITION_LABEL = 'odradek.definition';
 
 /** The platform of the daemon, which need not be the host's. */
 export type Platform = { readonly name: string; readonly architecture: NodeJS.Architecture };
@@ -23,6 +26,11 @@ export type ProjectContainer = {
   readonly isOurs: boolean;
   /** Also true while it is paused or restarting. */
   readonly isRunning: boolean;
+  /** Whether `run` has created it. */
+  readonly isOneOff?: boolean;
+  /** The image in whose place it runs Odradek. */
+  readonly replaces?: string;
+  readonly generation?: Generation;
 };
 
 type Result =
@@ -58,15 +66,38 @@ export async function hasImage(name: string): Promise<boolean> {
 
 /** Returns the running and the stopped containers of a project. */
 export async function listContainers(project: string): Promise<ProjectContainer[]> {
-  const labels = ['com.docker.compose.service', REPLACES_LABEL].map((it) => `{{.Label "${it}"}}`);
+  const labels = [
+    ...['com.docker.compose.service', REPLACES_LABEL, 'com.docker.compose.oneoff'],
+    ...[GENERATION_LABEL, DEFINITION_LABEL],
+  ].map((it) => `{{.Label "${it}"}}`);
   const format = ['{{.Names}}', '{{.Image}}', '{{.State}}', ...labels].join('\t');
   const filter = `label=com.docker.compose.project=${project}`;
   const lines = (await ask('ps', '--all', '--filter', filter, '--format', format)).match(/.+/g);
   return (lines ?? []).map((line) => {
-    const [name = '', image = '', state = '', service = '', replaced = ''] = line.split('\t');
+    const [name = '', image = '', state = '', service = '', replaces = '', ...others] =
+      line.split('\t');
+    const [oneOff, id = '', definition = ''] = others;
     const isRunning = /^(?:running|paused|restarting)$/.test(state);
-    return { name, image, service, isOurs: replaced !== '', isRunning };
+    const facts = { isOurs: replaces !== '', isRunning, isOneOff: oneOff === 'True' };
+    return { name, image, service, replaces, ...facts, generation: { id, definition } };
   });
+}
+
+export async function listVolumes(): Promise<string[]> {
+  return (await ask('volume', 'ls', '--quiet')).match(/\S+/g) ?? [];
+}
+
+/** Returns the hash by which Compose decides to recreate each service. `words` start Compose, and name the project. */
+export async function hashServices(words: readonly string[]): Promise<Map<string, string>> {
+  const result = await capture([...words, '--profile=*', 'config', '--hash=*']);
+  const lines = 'output' in result ? result.output.matchAll(/^(\S+) ([\da-f]{64})\r?$/gm) : [];
+  return new Map([...lines].map(([, service, hash]) => [service!, hash!]));
+}
+
+/** Returns whether `docker build` is that of Buildx, whose builder may keep an image to itself. */
+export async function buildsWithBuildx(): Promise<boolean> {
+  const result = await capture(['docker', 'build', '--help']);
+  return 'output' in result && /\s--load\s/.test(result.output);
 }
 
 function needsCompose(problem: string): UserError {
@@ -78,6 +109,12 @@ function needsCompose(problem: string): UserError {
 async function ask(...args: string[]): Promise<string> {
   const result = await capture(['docker', ...args]);
   if ('output' in result) return result.output;
+  const version = await capture(['docker', '--version']);
+  if ('output' in version && /podman/i.test(version.output))
+    throw new UserError(
+      `this command needs Docker, but the command docker is ${version.output.trim()}. ` +
+        `Install Docker's own command, and set DOCKER_HOST to Podman's socket. ${WITHOUT_DOCKER}`,
+    );
   const problem = result.isMissing ? 'the command docker was not found' : result.failure;
   throw new UserError(`cannot use Docker: ${problem}\n${WITHOUT_DOCKER}`);
 }

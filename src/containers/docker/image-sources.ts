@@ -56,6 +56,7 @@ export function imagePrograms(): Set<string> {
     ...words('kafka-tools.txt').flatMap((it) => [
       ...inBin(`kafka-${it}`),
       `/opt/kafka/bin/kafka-${it}.sh`,
+      `/kafka/bin/kafka-${it}.sh`,
       `/opt/bitnami/kafka/bin/kafka-${it}.sh`,
     ]),
     ...['/usr/local/bin/ub', '/opt/bitnami/scripts/kafka/run.sh', '/run.sh'],

@@ -1,15 +1,20 @@
 /** Finds the mounts in which a service's own image keeps Kafka's data. Odradek's containers never get them. */
-import { join, posix } from 'node:path';
+import { isAbsolute, join, posix, relative, sep } from 'node:path';
 import type { ComposeMount, ComposeService } from '../compose/file/service.ts';
 import { configText } from '../compose/script-text.ts';
 import { entriesOf } from '../image/container-listeners.ts';
+import { MOUNTED_CONFIGS } from '../image/container-options.ts';
 import type { Image } from '../image/images.ts';
+import { alwaysDeletedTrees, deletedTrees } from './deleting-script.ts';
 
 /** Odradek's image declares a volume here, and so do Confluent's and Apache's. */
 export const IMAGE_VOLUME = '/var/lib/kafka/data';
 /** Matches the mount points of ZooKeeper's snapshots and logs. */
 export const ZOOKEEPER_DATA: RegExp = /data|log|zookeeper\/?$/;
 
+const DEBEZIUM_VOLUME = '/kafka/data';
+/** One of the replaced images declares a volume at or above each of these paths, or has done so. */
+const DECLARED_VOLUME = /^\/(?:var\/lib\/(?:kafka|redpanda)|bitnami|kafka|etc|mnt\/shared)(?:\/|$)/;
 const LOG_DIR_VARIABLE = /^KAFKA_(?:CFG_)?(?:METADATA_)?LOG_DIRS?$/;
 const LOG_DIR_SETTING = /\b(?:log[._]dirs?|data_directory|\w+_LOG_DIRS?) *[=:] *["']?([^\s"';]+)/g;
 /** The mount points that only Kafka, Redpanda and ZooKeeper use. */
@@ -28,10 +33,23 @@ const DEFAULT_LOG_DIRS: readonly (readonly [image: RegExp, ...directories: strin
 export type KafkaData = {
   /** The mounts that hold data or could, by their path in the container. */
   readonly mounts: ReadonlyMap<string, ComposeMount>;
+  /** The data directories in the container. */
+  readonly directories: readonly string[];
   /** The directories of the host that hold nothing but data. A mount may be above one, and hold scripts too. */
   readonly hostDirectories: readonly string[];
   /** Whether the file's own broker would find its records again after `down` and `up`. */
   readonly survivesDown: boolean;
+  /** Set only if that broker would certainly lose its records at each start, or with its container. */
+  readonly lostAt?: 'start' | 'recreation' | undefined;
+  /** A data directory that the service's script deletes in some cases, which Odradek cannot follow. */
+  readonly mayDelete?: string | undefined;
+};
+
+export const NO_DATA: KafkaData = {
+  mounts: new Map(),
+  directories: [],
+  hostDirectories: [],
+  survivesDown: false,
 };
 
 export function brokerData(service: ComposeService, image: Image): KafkaData {
@@ -43,16 +61,15 @@ export function brokerData(service: ComposeService, image: Image): KafkaData {
     .flatMap(entriesOf)
     .map((it) => posix.resolve('/', service.workingDir, it));
   const [, ...defaults] = DEFAULT_LOG_DIRS.find(([it]) => it.test(image.name))!;
-  const used = configured.length > 0 ? configured : defaults;
+  const isDebezium = image.vendor === 'debezium';
+  const used = isDebezium ? [DEBEZIUM_VOLUME] : configured.length > 0 ? configured : defaults;
   const holdsData = (target: string): boolean =>
     isBelow(target, IMAGE_VOLUME) || used.some((it) => isBelow(it, target) || isBelow(target, it));
   const isDurable = (directory: string): boolean => {
     // Without `hostname`, each container of wurstmeister/kafka begins a new directory.
     if (directory.endsWith('$HOSTNAME') && service.hostName === '') return false;
     const declared = /^(?:confluentinc|apache)$/.test(image.vendor) ? [IMAGE_VOLUME] : [];
-    const [innermost = ''] = [...service.mounts.keys(), ...service.tmpfs, ...declared]
-      .filter((it) => isBelow(directory, it))
-      .sort((a, b) => b.length - a.length);
+    const innermost = innermostMount(service, directory, isDebezium ? [DEBEZIUM_VOLUME] : declared);
     return sourceOf(service.mounts.get(innermost)) !== '';
   };
   const mounts = mountsWhere(service, holdsData);
@@ -61,7 +78,49 @@ export function brokerData(service: ComposeService, image: Image): KafkaData {
       'path' in mount && isBelow(it, target) ? join(mount.path, posix.relative(target, it)) : [],
     ),
   );
-  return { mounts, hostDirectories, survivesDown: used.some(isDurable) };
+  const lostAt = findLoss(service, used, configured.length > 0);
+  const deleted = lostAt === 'start' ? [] : deletedTrees(service);
+  const mayDelete = used.find((it) => deleted.some((tree) => isBelow(it, tree)));
+  const survivesDown = used.some(isDurable);
+  return { mounts, directories: used, hostDirectories, survivesDown, lostAt, mayDelete };
+}
+
+function findLoss(
+  service: ComposeService,
+  directories: readonly string[],
+  isConfigured: boolean,
+): KafkaData['lostAt'] {
+  const targets = [...service.mounts.keys()];
+  // A company's own image, or a config that was not read, may put the data elsewhere.
+  const mayBeElsewhere =
+    service.declaredImage !== undefined ||
+    directories.some((it) => it.includes('$')) ||
+    (!isConfigured &&
+      targets.some((it) => isBelow(it, MOUNTED_CONFIGS) || isBelow(MOUNTED_CONFIGS, it)));
+  if (mayBeElsewhere) return undefined;
+  const deleted = alwaysDeletedTrees(service);
+  const losses = directories.map((directory) => {
+    if (deleted.some((it) => isBelow(directory, it))) return 'start';
+    if (targets.some((it) => it.startsWith(`${directory}/`))) return undefined;
+    const mount = innermostMount(service, directory, []);
+    // An image's own volume would take precedence over a mount above it.
+    if (DECLARED_VOLUME.test(directory) && mount !== directory) return undefined;
+    return service.tmpfs.includes(mount) ? 'start' : mount === '' ? 'recreation' : undefined;
+  });
+  if (losses.includes(undefined)) return undefined;
+  return losses.includes('recreation') ? 'recreation' : 'start';
+}
+
+/** Returns the mount point below which a directory lies, or the empty string for the container's own layer. */
+function innermostMount(
+  service: ComposeService,
+  directory: string,
+  declared: readonly string[],
+): string {
+  const [innermost = ''] = [...service.mounts.keys(), ...service.tmpfs, ...declared]
+    .filter((it) => isBelow(directory, it))
+    .sort((a, b) => b.length - a.length);
+  return innermost;
 }
 
 /** The stand-in needs none of ZooKeeper's volumes and directories. A single file is a config, which `tmpfs` cannot hide. */
@@ -73,7 +132,7 @@ export function zookeeperData(
   const hostDirectories = [...mounts].flatMap(([target, it]) =>
     'path' in it && ZOOKEEPER_DATA.test(target) ? it.path : [],
   );
-  return { mounts, hostDirectories, survivesDown: false };
+  return { ...NO_DATA, mounts, hostDirectories };
 }
 
 /** Returns the named volumes that look like Kafka's, for a service that may be a broker with an unknown image or script. */
@@ -94,6 +153,12 @@ export function sourceOf(mount: ComposeMount | undefined): string {
 
 export function isBelow(path: string, directory: string): boolean {
   return `${path}/`.startsWith(`${directory}/`);
+}
+
+/** Like `isBelow`, with the arguments swapped, for the host's paths. */
+export function containsPath(directory: string, path: string): boolean {
+  const way = relative(directory, path);
+  return !isAbsolute(way) && way.split(sep)[0] !== '..';
 }
 
 function logDirVariables({ environment }: ComposeService): string[] {

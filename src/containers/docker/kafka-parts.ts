@@ -1,11 +1,11 @@
 /** Recognizes the services of a project that belong to its Kafka stack, even those that Odradek cannot replace. */
 import { statSync } from 'node:fs';
 import { MountedFiles } from '../compose/mounted-files.ts';
-import { addressedHosts, type PlannedService, repositoryOf } from '../compose/roles.ts';
+import { addressedHosts, type PlannedService, STARTS_SERVER } from '../compose/roles.ts';
 import { scriptText } from '../compose/script-text.ts';
 import { imageOf } from '../compose/service-image.ts';
 import { NeedsDockerError } from '../errors.ts';
-import type { ServiceKind } from '../image/images.ts';
+import { DEBEZIUM_KAFKA, findImage, type ServiceKind, splitReference } from '../image/images.ts';
 import { parseServers } from '../image/server-list.ts';
 import { settingOf } from './clusters.ts';
 
@@ -13,9 +13,40 @@ export type KafkaPart = 'broker' | 'zookeeper' | ServiceKind | 'set-up';
 
 const BROKER_NAME = /^(?:kafka|(?:kafka[-_]?)?broker|redpanda)[-_]?\d*$/;
 const BROKER_REPOSITORY = /(?:^|\/|docker-)kafka(?:-kraft|-native|-docker)?$|fast-data-dev$/;
+const SERVER_NAME = /(?:kafka|broker|controller|zoo|zookeeper|redpanda)(?:[-_]?\d+|[-_][a-z])?$/;
+const IMAGE_ID = /^(?:sha256:)?[\da-f]{12,}$/;
 const CONFIG_FILE = /\.(?:xml|ya?ml|properties|conf|cfg|toml|json|ini)$/;
 const CONFIG_DIRECTORY = /^\/etc\/|conf/;
 const CONFIG_BYTES_MAX = 2 ** 20;
+
+/**
+ * Recognizes a server by the name of its service and its image, which is empty if the project builds it. `likely` and
+ * `possible` are too uncertain to plan with, but suffice to leave a container alone.
+ */
+export function recognizeServer(
+  service: string,
+  image: string,
+): 'broker' | 'zookeeper' | 'likely' | 'possible' | null {
+  const { kind } = findImage(image) ?? {};
+  const isBuilt = image === '';
+  const { repository } = splitReference(image);
+  if (kind === 'kafka' || kind === 'redpanda') return 'broker';
+  if (isBuilt ? BROKER_NAME.test(service) : BROKER_REPOSITORY.test(repository)) return 'broker';
+  if (isBuilt ? /^zoo(?:keeper)?[-_]?\d*$/.test(service) : image.includes('zookeeper'))
+    return 'zookeeper';
+  if (kind !== undefined) return 'likely';
+  if (!/kafka|broker|zoo|redpanda/.test(service)) return null;
+  // An image whose tag has moved on is listed by its id.
+  return SERVER_NAME.test(service) || IMAGE_ID.test(image) ? 'likely' : 'possible';
+}
+
+export function recognizeService({
+  name,
+  image,
+  isBuilt,
+}: PlannedService): ReturnType<typeof recognizeServer> {
+  return recognizeServer(name, isBuilt ? '' : image);
+}
 
 export function partOf(service: PlannedService): KafkaPart | null {
   const { role, environment, isBuilt, name } = service;
@@ -27,7 +58,7 @@ export function partOf(service: PlannedService): KafkaPart | null {
   if (kind !== undefined) return null;
   if (environment.has('CONNECT_GROUP_ID') && /connect|debezium/.test(name + service.image))
     return 'connect';
-  if (isBuilt && /^zoo(?:keeper)?[-_]?\d*$/.test(name)) return 'zookeeper';
+  if (isBuilt && recognizeService(service) === 'zookeeper') return 'zookeeper';
   return isForeignBroker(service) ? 'broker' : null;
 }
 
@@ -67,13 +98,16 @@ export function mentionsInFiles({ mounts }: PlannedService, { hosts }: PlannedSe
 
 /** An application can share a broker's `env_file`, so the variables count only if they describe this very service. */
 function isForeignBroker(service: PlannedService): boolean {
-  const { name, hosts, ports, isBuilt, role, environment } = service;
+  const { image, hosts, ports, isBuilt, role, environment } = service;
   const advertised =
     settingOf(service, 'ADVERTISED_LISTENERS') || environment.get('ADVERTISED_LISTENERS');
   const isOwn = parseServers(advertised).some(
     ({ host, port }) =>
       hosts.includes(host.toLowerCase()) || ports.some((it) => it.published === port),
   );
-  const hasName = isBuilt ? BROKER_NAME.test(name) : BROKER_REPOSITORY.test(repositoryOf(service));
+  // With a command such as `watch-topic`, Debezium's image is a client.
+  const isClient =
+    !isBuilt && DEBEZIUM_KAFKA.test(image) && !STARTS_SERVER.test(scriptText(service));
+  const hasName = !isClient && recognizeService(service) === 'broker';
   return role === 'other' && (isOwn || hasName);
 }

@@ -3,16 +3,20 @@
  * `tmpfs` takes the place of each mount with Kafka's data. A recreated container inherits no `tmpfs`, in either direction.
  */
 
-import { existsSync } from 'node:fs';
-import { isAbsolute, posix, relative, sep } from 'node:path';
+import { join, posix } from 'node:path';
 import { SHORT_WAITS_VARIABLE } from '../../start/short-waits.ts';
-import { repositoryOf, TOOLBOX_IMAGE } from '../compose/roles.ts';
+import type { ComposeProject } from '../compose/file/project.ts';
 import { imageOf } from '../compose/service-image.ts';
+import { MOUNTED_CONFIGS } from '../image/container-options.ts';
 import { REPLACES_VARIABLE } from '../image/images.ts';
-import { REPLACES_LABEL } from './docker-cli.ts';
-import { IMAGE_VOLUME, likelyDataVolumes, sourceOf, ZOOKEEPER_DATA } from './kafka-data.ts';
+import { GENERATION_VARIABLE, VOLATILE_VARIABLE } from '../image/runtime/expired-records.ts';
+import { DEFINITION_LABEL, GENERATION_LABEL, REPLACES_LABEL } from './docker-cli.ts';
+import { type DataAccess, dataAccessOf, dataSources } from './hidden-data.ts';
+import { IMAGE_VOLUME, isBelow, likelyDataVolumes } from './kafka-data.ts';
 import type { ServicePlan } from './project-plan.ts';
+import type { Generation } from './record-generations.ts';
 import type { Replacement } from './replacement.ts';
+import { restoredConfig } from './restored-config.ts';
 
 /** No replaced image declares a volume at this path, so real Kafka never inherits Odradek's data. */
 const OWN_VOLUME = '/var/lib/odradek';
@@ -21,12 +25,16 @@ export type OverrideSettings = {
   readonly image: string;
   /** Whether Compose may download the image. */
   readonly isPulled: boolean;
-  readonly platform: string;
+  /** The daemon's platform, if there is a daemon. */
+  readonly platform: string | undefined;
   /** The value of `--pull`, for the services that keep their image. */
   readonly pullPolicy: string | undefined;
   /** Whether the command is `down`, which must not count Kafka's volumes among those that it may delete. */
   readonly isDown: boolean;
   readonly projectDirectory: string;
+  /** The brokers whose own volume `down` must leave. */
+  readonly sparedServices?: readonly string[];
+  readonly generations?: ReadonlyMap<string, Generation>;
   readonly shortWaits?: boolean | undefined;
 };
 
@@ -35,79 +43,48 @@ export function overrideFileText(
   settings: OverrideSettings,
 ): string {
   const services = plans.flatMap((plan) => {
-    const hidden = hiddenTargets(plan, plans, settings.projectDirectory);
+    const view = dataAccessOf(plan, plans, settings.projectDirectory);
     const fields =
       plan.replacement === undefined
         ? {
             ...(settings.pullPolicy !== undefined && { pull_policy: settings.pullPolicy }),
-            ...(hidden.length > 0 && { volumes: emptyMounts(plan, hidden) }),
+            ...(view.hidden.size > 0 && { volumes: mountsFor(plan, view) }),
           }
-        : replacedFields(plan, plan.replacement, hidden, settings);
-    return Object.keys(fields).length === 0 ? [] : [[plan.name, fields]];
+        : replacedFields(plan, plan.replacement, view, settings);
+    // Compose would build a declared image under the name of Odradek's.
+    const reset = plan.replacement && plan.declaredImage ? '{"build": !reset null,' : '{';
+    const text = `${JSON.stringify(plan.name)}: ${reset}${JSON.stringify(fields).slice(1)}`;
+    return Object.keys(fields).length === 0 ? [] : [text.split('$').join('$$')];
   });
+  // Compose never deletes an external volume.
+  const own = (plan: ServicePlan): string =>
+    `"${ownVolumeOf(plan)}": ${settings.sparedServices?.includes(plan.name) ? '{external: true}' : '{}'}`;
   const volumes = [
-    ...plans.flatMap((it) => (it.replacement?.data.survivesDown ? `"${ownVolumeOf(it)}": {}` : [])),
-    // Compose never deletes an external volume.
+    ...plans.filter((it) => it.replacement?.data.survivesDown).map(own),
     ...(settings.isDown ? kafkaVolumes(plans) : []).map(
       (it) => `${JSON.stringify(it)}: !override {external: true}`,
     ),
   ];
-  const json = JSON.stringify(Object.fromEntries(services)).split('$').join('$$');
-  return `services: ${json}\nvolumes: {${volumes.join(', ')}}\n`;
+  return `services: {${services.join(', ')}}\nvolumes: {${volumes.join(', ')}}\n`;
 }
 
-/** Returns the targets at which a service would reach real Kafka's data. A helper, such as a `chown`, must not either. */
-export function hiddenTargets(
-  plan: ServicePlan,
-  plans: readonly ServicePlan[],
-  projectDirectory: string,
-): string[] {
-  const own = [...(plan.replacement?.data.mounts.keys() ?? [])];
-  const isHelper =
-    plan.role === 'set-up' || (plan.part !== 'broker' && TOOLBOX_IMAGE.test(repositoryOf(plan)));
-  if (plan.replacement === undefined && !isHelper) return [];
-  // A broker that mounts the whole project shares it with services that only need their scripts.
-  const isProject = (source: string): boolean =>
-    isAbsolute(source) && contains(source, projectDirectory);
-  const sources = dataSources(plans).filter((it) => !isProject(it));
-  const shared = [...plan.mounts].filter(([, it]) => sources.includes(sourceOf(it)));
-  const whole = [...own, ...shared.map(([target]) => target)];
-  const directories = plans
-    .flatMap(({ replacement }) => replacement?.data.hostDirectories ?? [])
-    .filter((it) => !isProject(it));
-  const overlapping = [...plan.mounts].flatMap(([target, it]) =>
-    'path' in it && !whole.includes(target) ? overlaps(plan, target, it.path, directories) : [],
+/** Returns Docker's name for the volume with a broker's records. */
+export function ownVolumeName(project: ComposeProject, plan: ServicePlan): string {
+  return `${project.name}_${ownVolumeOf(plan)}`;
+}
+
+/** Returns whether Kafka's records would survive `down --volumes`, in a bind mount or an external volume. */
+export function survivesVolumes(
+  { volumes }: ComposeProject,
+  { replacement }: ServicePlan,
+): boolean {
+  if (!replacement?.data.survivesDown || replacement.data.lostAt !== undefined) return false;
+  const { mounts, directories } = replacement.data;
+  return [...mounts].some(
+    ([target, it]) =>
+      directories.some((directory) => isBelow(directory, target)) &&
+      ('path' in it || ('volume' in it && volumes.get(it.volume)?.isExternal)),
   );
-  return [...new Set([...whole, ...overlapping])];
-}
-
-/** Returns where a bind mount shows data, because its source is inside one of `directories`, or above some. */
-function overlaps(
-  { mounts, tmpfs }: ServicePlan,
-  target: string,
-  source: string,
-  directories: readonly string[],
-): string[] {
-  if (directories.some((it) => contains(it, source))) return [target];
-  // Docker would create a missing mount point on the host.
-  return directories
-    .filter((it) => contains(source, it) && existsSync(it))
-    .map((it) => posix.join(target, ...relative(source, it).split(sep)))
-    .filter((it) => !mounts.has(it) && !tmpfs.includes(it));
-}
-
-function contains(directory: string, path: string): boolean {
-  const way = relative(directory, path);
-  return !isAbsolute(way) && way.split(sep)[0] !== '..';
-}
-
-function dataSources(plans: readonly ServicePlan[]): string[] {
-  const mounts = plans.flatMap(({ replacement, part }) =>
-    [...(replacement?.data.mounts ?? [])].filter(
-      ([target]) => part === 'broker' || ZOOKEEPER_DATA.test(target),
-    ),
-  );
-  return mounts.map(([, it]) => sourceOf(it)).filter((it) => it !== '');
 }
 
 /** Returns the named volumes of brokers and their ZooKeepers, except those that only pass files from other services. */
@@ -134,33 +111,62 @@ function kafkaVolumes(plans: readonly ServicePlan[]): string[] {
 function replacedFields(
   plan: ServicePlan,
   { data, variables, fields }: Replacement,
-  hidden: readonly string[],
-  { image, isPulled, platform, pullPolicy, shortWaits }: OverrideSettings,
+  view: DataAccess,
+  { image, isPulled, platform, pullPolicy, shortWaits, generations }: OverrideSettings,
 ): object {
   const isBroker = plan.part === 'broker';
   const source = data.survivesDown ? { source: ownVolumeOf(plan) } : {};
-  const isCovered = plan.mounts.has(IMAGE_VOLUME) || plan.tmpfs.includes(IMAGE_VOLUME);
+  const isCovered = [...plan.mounts.keys(), ...plan.tmpfs, ...view.hidden.keys()].includes(
+    IMAGE_VOLUME,
+  );
+  const generation = generations?.get(plan.name);
   return {
     image,
     platform,
     pull_policy: isPulled ? (pullPolicy ?? 'missing') : 'never',
-    labels: { [REPLACES_LABEL]: plan.image },
+    labels: {
+      [REPLACES_LABEL]: plan.image,
+      ...(generation && {
+        [GENERATION_LABEL]: generation.id,
+        [DEFINITION_LABEL]: generation.definition,
+      }),
+    },
     environment: {
       ...variables,
       [REPLACES_VARIABLE]: plan.image,
       ...(isBroker && { ODRADEK_LOG_DIR: `${OWN_VOLUME}/data` }),
       ...(isBroker && shortWaits !== undefined && { [SHORT_WAITS_VARIABLE]: String(shortWaits) }),
+      ...(generation?.id && { [GENERATION_VARIABLE]: generation.id }),
+      ...(data.lostAt === 'start' && { [VOLATILE_VARIABLE]: 'true' }),
     },
     volumes: [
-      ...emptyMounts(plan, isCovered ? hidden : [...hidden, IMAGE_VOLUME]),
+      ...mountsFor(plan, view),
+      ...(isCovered ? [] : [{ type: 'tmpfs', target: IMAGE_VOLUME }]),
       ...(isBroker ? [{ type: 'volume', ...source, target: OWN_VOLUME }] : []),
     ],
     ...fields,
   };
 }
 
-function emptyMounts({ writtenTargets }: ServicePlan, targets: readonly string[]): object[] {
-  return targets.map((it) => ({ type: 'tmpfs', target: writtenTargets.get(it) ?? it }));
+function mountsFor(plan: ServicePlan, view: DataAccess): object[] {
+  const { read = '' } = restoredConfig(plan, view);
+  const config = [...view.restored].flatMap(([target, path]) =>
+    isBelow(read, target)
+      ? [[`${MOUNTED_CONFIGS}/server.properties`, join(path, posix.relative(target, read))]]
+      : [],
+  );
+  return [
+    ...[...view.hidden.keys()].map((it) => ({
+      type: 'tmpfs',
+      target: plan.writtenTargets.get(it) ?? it,
+    })),
+    ...[...view.restored, ...config].map(([target, source]) => ({
+      type: 'bind',
+      source,
+      target,
+      read_only: true,
+    })),
+  ];
 }
 
 function ownVolumeOf({ name }: ServicePlan): string {

@@ -14,6 +14,7 @@ import {
   findClusters,
   findOutsidePeer,
   innerAddresses,
+  isIndispensable,
   quorumVariables,
   withDependencies,
 } from './clusters.ts';
@@ -42,6 +43,7 @@ export function planProject(
   project: ComposeProject,
   kept: readonly string[],
   contents: ImageContents,
+  withEarlierData: readonly string[] = [],
 ): ServicePlan[] {
   const all = assignRoles(
     [...project.services, ...project.inactive].map(withImageDefaults),
@@ -56,11 +58,10 @@ export function planProject(
   const outcomes: Outcomes = new Map();
   for (const [service, part] of parts) {
     if (part === null) continue;
-    const isKept = kept.includes(service.name);
-    outcomes.set(
-      service,
-      isKept ? '--keep or ODRADEK_KEEP names it' : planReplacement(service, part, contents),
-    );
+    if (kept.includes(service.name)) outcomes.set(service, '--keep or ODRADEK_KEEP names it');
+    else if (withEarlierData.includes(service.name))
+      outcomes.set(service, 'the project has a container or data of that image');
+    else outcomes.set(service, planReplacement(service, part, contents));
   }
   new StackPlan(all, parts, outcomes).settle();
   return all.map((service) => {
@@ -137,8 +138,16 @@ class StackPlan {
       if (real !== undefined) this.keep(broker, `it forms a cluster with ${real.name}`);
       else if (client !== undefined)
         this.keep(broker, `${client.name} finds the brokers in ZooKeeper`);
-      else this.addVariables(broker, quorumVariables(broker, cluster, this.all));
+      else this.addQuorum(broker, cluster);
     }
+  }
+
+  private addQuorum(broker: PlannedService, cluster: Cluster): void {
+    this.addVariables(broker, quorumVariables(broker, cluster, this.all));
+    const outcome = this.outcomes.get(broker);
+    if (typeof outcome !== 'object' || !isIndispensable(broker, cluster, this.all)) return;
+    const title = `${outcome.title}; a controller without which the other brokers cannot fail over`;
+    this.outcomes.set(broker, { ...outcome, title });
   }
 
   private settleClient(client: PlannedService): void {

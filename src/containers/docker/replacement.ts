@@ -8,9 +8,11 @@ import { entriesOf } from '../image/container-listeners.ts';
 import { containerRole, serviceVariables } from '../image/container-role.ts';
 import {
   commandOf,
+  DEBEZIUM_KAFKA,
   type Image,
   isBitnami,
   isConfluentLocal,
+  KAFKA_ENTRY_POINT,
   REDPANDA_ENTRY_POINT,
   servedRelease,
 } from '../image/images.ts';
@@ -19,7 +21,7 @@ import { findUnreadBrokerFile, findUnreadServiceFile } from '../image/unread-fil
 import { INIT_SCRIPT } from '../image/wurstmeister-variables.ts';
 import { zookeeperPortOf } from '../stack/services/zookeeper.ts';
 import { settingOf, zookeeperConnectOf } from './clusters.ts';
-import { brokerData, isBelow, type KafkaData, zookeeperData } from './kafka-data.ts';
+import { brokerData, isBelow, type KafkaData, NO_DATA, zookeeperData } from './kafka-data.ts';
 import type { KafkaPart } from './kafka-parts.ts';
 import { type ImageContents, ProgramCheck } from './program-check.ts';
 
@@ -43,7 +45,6 @@ const TITLES: Readonly<Record<KafkaPart, string>> = {
   connect: 'Connect, built-in connectors',
   'set-up': 'set-up script',
 };
-const NO_DATA: KafkaData = { mounts: new Map(), hostDirectories: [], survivesDown: false };
 const OWN_CHECK = { test: ['CMD', 'odradek-ready'] };
 const PLUGIN_DIRS = '/usr/share/java,/usr/share/confluent-hub-components,/kafka/connect';
 const OWN_CLASS = /_(?:EXTENSION|AUTHORIZER|POLICY|BUILDER)_CLASS(?:ES|_NAME)?$/;
@@ -57,7 +58,6 @@ export function planReplacement(
   const image = imageOf(service);
   if (service.isBuilt) return 'it is built from a Dockerfile';
   if (image === null) return 'Odradek does not replace its image';
-
   if (service.errors.length > 0) return `it cannot be read: ${service.errors[0]!.message}`;
   if (service.volumesFrom.length > 0) return 'it has volumes_from';
   if (part === 'broker' && service.replicas !== 1) return `it has ${service.replicas} replicas`;
@@ -95,7 +95,12 @@ function replace(
   const service = { ...given, mounts };
   const { words, fields } = commandFor(service, image);
   const check = new ProgramCheck(service, contents);
-  const missing = [words, ...service.hooks, ...variableCommands(service)]
+  const missing = [
+    words,
+    ...service.hooks,
+    ...(service.otherHooks ?? []),
+    ...variableCommands(service),
+  ]
     .map((it) => check.findMissing(it))
     .find((it) => it !== undefined);
   if (missing !== undefined) return `it runs ${missing}, which Odradek's image cannot run`;
@@ -132,6 +137,8 @@ function commandFor(
   image: Image,
 ): { words: Words; fields: Replacement['fields'] } {
   const words = commandOf(image, entrypoint ?? [], command ?? []);
+  if (DEBEZIUM_KAFKA.test(image.name) && entrypoint === null && words.join() === 'start')
+    return { words: [KAFKA_ENTRY_POINT], fields: { command: [KAFKA_ENTRY_POINT] } };
   if (image.kind !== 'redpanda' || entrypoint !== null) return { words, fields: {} };
   if (!command?.length) return { words, fields: { command: words.slice(1) } };
   if (command[0] !== 'start') return { words, fields: {} };
@@ -198,7 +205,7 @@ function brokerVariables(service: PlannedService, image: Image): Record<string, 
   );
   const release = servedRelease(image, usesScram && zookeeperConnectOf(service) !== '');
   return Object.fromEntries([
-    ...[...image.variables].filter(([name]) => !service.environment.has(name)),
+    ...[...image.variables].filter(([name, it]) => (service.environment.get(name) ?? it) === it),
     ['KAFKA_ODRADEK_KAFKA_VERSION', settingOf(service, 'ODRADEK_KAFKA_VERSION') || release],
     // With this variable, Odradek's image advertises the container's name by default, as the other images do.
     ...(image.vendor === 'apache' || isConfluentLocal(image)
@@ -212,9 +219,13 @@ function identityFields({ user, workingDir }: ComposeService, image: Image): Rep
   const { vendor, name } = image;
   const isOldConfluent = vendor === 'confluentinc' && /:[3-5]\./.test(name);
   const isRoot = isOldConfluent || /^(?:wurstmeister|obsidiandynamics)$/.test(vendor);
-  const own = isRoot ? '0' : isBitnami(image) ? '1001' : undefined;
+  const isDebezium = DEBEZIUM_KAFKA.test(name);
+  const own = isRoot ? '0' : isBitnami(image) || isDebezium ? '1001' : undefined;
   return {
     ...(user === '' && own !== undefined && { user: own }),
-    ...(workingDir === '' && (vendor !== 'confluentinc' || isOldConfluent) && { working_dir: '/' }),
+    ...(workingDir === '' &&
+      (vendor !== 'confluentinc' || isOldConfluent) && {
+        working_dir: isDebezium ? '/kafka' : '/',
+      }),
   };
 }

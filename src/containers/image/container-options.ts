@@ -265,7 +265,8 @@ function warnOfTraps(
   files: ContainerFiles,
   warn: Warn,
 ): void {
-  for (const directory of UNREAD_CONFIGS) {
+  // `odradek compose` reports such a file itself, or mounts it where it is read.
+  for (const directory of files.forcedLogDir === undefined ? UNREAD_CONFIGS : []) {
     if (!files.list(directory).includes('server.properties')) continue;
     warn(`${directory}/server.properties is not read: mount it in ${MOUNTED_CONFIGS}`);
   }

@@ -133,7 +133,9 @@ function mountedVolumes(files: ContainerFiles): string[] {
     if (path !== '/kafka') return path !== DATA_DIR || !isAnonymous;
     if (!files.isWritable(path)) return true;
     // Users of other images mount their scripts there.
-    const names = files.list(path).filter((it) => it !== 'lost+found');
+    const isOfImage = (name: string): boolean =>
+      name === 'bin' && tryList('/kafka/bin', files)?.includes('kafka-topics.sh') === true;
+    const names = files.list(path).filter((it) => it !== 'lost+found' && !isOfImage(it));
     return names.length === 0 || names.some((it) => it.startsWith('kafka-logs'));
   });
   return [...DATA_DIR_BY_VOLUME.keys()].filter((volume) => own.some(({ path }) => path === volume));

@@ -11,6 +11,8 @@ type Utility = 'kcat' | 'openssl' | 'socat' | 'sshd';
 export type Image = {
   /** The reference as the user wrote it. */
   readonly name: string;
+  /** The user's own image, if the user has declared it to be the image `name`. */
+  readonly declaredName?: string;
   readonly kind: ImageKind;
   /** The owner of the repository, such as `confluentinc`. */
   readonly vendor: string;
@@ -57,6 +59,8 @@ const LOCAL_REST_PROXY = ['KAFKA_REST_LISTENERS', 'http://0.0.0.0:8082'] as cons
 
 /** The variable that tells Odradek's image which image it replaces. */
 export const REPLACES_VARIABLE = 'ODRADEK_REPLACES';
+/** Only Compose projects are served in place of this image. */
+export const DEBEZIUM_KAFKA: RegExp = /(?:^|\/)debezium\/kafka(?:[:@]|$)/;
 export const CONFLUENT_HOME = '/home/appuser';
 export const KAFKA_ENTRY_POINT = '/etc/kafka/docker/run';
 export const REDPANDA_ENTRY_POINT = '/entrypoint.sh';
@@ -84,6 +88,7 @@ export function isBitnami({ vendor }: Image): boolean {
 
 /** Returns the image's `WORKDIR`. The root also stands for one that is not known. */
 export function workingDirectoryOf({ vendor, name }: Image): string {
+  if (DEBEZIUM_KAFKA.test(name)) return '/kafka';
   const isConfluent = vendor === 'confluentinc' || /(?:^|\/)confluentinc\/cp-/.test(name);
   return isConfluent && !/^[3-5]\./.test(splitReference(name).tag) ? CONFLUENT_HOME : '/';
 }

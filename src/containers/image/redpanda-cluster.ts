@@ -38,7 +38,7 @@ export function joinSeeds(properties: Map<string, string>, node: RedpandaNode, w
     if (!hasOthers) return;
     warn(
       `the seeds ${seedList} are ignored, because the data directory holds a single-node cluster. ` +
-        'To form one cluster, remove the volumes of all nodes (docker compose down --volumes)',
+        'To form one cluster, remove the volumes of all nodes',
     );
     return;
   }

@@ -79,7 +79,7 @@ function linesToAdd(
     : votersText(1, USUAL_VOTER_COUNT, (it) => `SERVICE${it}`);
   const hasId = properties.has('broker.id') || properties.has('node.id');
   return [
-    'remove the volumes of all brokers (docker compose down --volumes), ' +
+    'remove the volumes of all brokers, ' +
       'and add this to the environment of every broker, with an entry ID@SERVICE:PORT for each:',
     ...(hasId ? [] : ['  KAFKA_BROKER_ID: 1    # 2, 3 and so on for the others']),
     `  KAFKA_CONTROLLER_QUORUM_VOTERS: ${voters}`,
@@ -129,7 +129,7 @@ function joinVoters(properties: Map<string, string>, { storage }: NodeFacts): vo
   if (storage === 'single' && !isOnlyVoter) {
     throw new UserError(
       'the data directory holds a single-node cluster, which cannot join the cluster of KAFKA_CONTROLLER_QUORUM_VOTERS: ' +
-        'remove that variable to keep the data, or remove the volume (docker compose down --volumes)',
+        'remove that variable to keep the data, or remove the volume',
     );
   }
   if (!isOnlyVoter) {

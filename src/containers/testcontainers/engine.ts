@@ -10,7 +10,13 @@
 import { messageOf } from '../../base/error-message.ts';
 import { preloadRegistry } from '../../services/worker/service-worker.ts';
 import { RejectedSettingError } from '../errors.ts';
-import { findImage, findUtilityImage, type Image } from '../image/images.ts';
+import {
+  DECLARE_OWN_IMAGE,
+  findDeclaredImage,
+  type ImageAliases,
+  referenceOf,
+} from '../image/image-aliases.ts';
+import { findUtilityImage, type Image } from '../image/images.ts';
 import { GENERATED_NAME_PREFIX } from '../stack/container-machine.ts';
 import { DEFAULT_NETWORK } from '../stack/network.ts';
 import type { StackSettings } from '../stack/server.ts';
@@ -41,6 +47,7 @@ export type EngineSettings = StackSettings & {
   readonly replacesAll: boolean;
   /** Prints a line for the user, unless the same line was printed before. */
   readonly note: (text: string) => void;
+  readonly aliases?: ImageAliases;
   readonly onLog: (label: string, line: string) => void;
 };
 
@@ -69,7 +76,7 @@ export class Engine {
   private readonly settings: EngineSettings;
   private readonly replacesAll: boolean;
   private readonly stack: Stack;
-  private readonly real: RealContainers = new RealContainers();
+  private readonly real: RealContainers = new RealContainers((name) => this.findKnown(name));
   /** The daemon's id for each container that was handed over after the library had learned ours. */
   private readonly realIds: Map<string, Promise<string>> = new Map();
   private readonly removals: Set<Promise<void>> = new Set();
@@ -87,6 +94,10 @@ export class Engine {
       checkStartStep: this.replacesAll ? undefined : checkBasicStep,
       isOutside: (host, from) => this.real.isNamed(host, from),
     });
+  }
+
+  findKnown(name: string): Image | null {
+    return findDeclaredImage(this.settings.aliases ?? new Map(), name);
   }
 
   /** Returns the image if a container of it may be replaced, so that it need not be pulled. */
@@ -199,12 +210,13 @@ export class Engine {
   /** Returns the error for an image that no broker replaces, when there is no daemon. */
   refuseImage(name: string, status: number): DockerError {
     this.requestedImages.add(name);
-    return this.refusal(name, 'it is not a Kafka or Redpanda image that Odradek replaces', status);
+    const reason = 'it is not a Kafka or Redpanda image that Odradek replaces';
+    return this.refusal(name, reason, status, `. ${DECLARE_OWN_IMAGE}`);
   }
 
   /** Reports that `what` needs a daemon although there is none, and returns the error for the library. */
-  refusal(what: string, reason: string, status: number): DockerError {
-    const text = `${what} needs Docker, because ${reason}, but ${this.settings.daemon}`;
+  refusal(what: string, reason: string, status: number, advice: string = ''): DockerError {
+    const text = `${what} needs Docker, because ${reason}, but ${this.settings.daemon}${advice}`;
     this.settings.note(text);
     return new DockerError(status, `odradek: ${text}`);
   }
@@ -212,7 +224,7 @@ export class Engine {
   /** Recreates a container in the daemon, with its files and its host ports. Later requests for it are forwarded. */
   async handOver(container: DockerContainer, reason: string): Promise<string> {
     if (container.hasServed) {
-      const text = `${container.image.name} needs Docker, because ${reason}, but its broker has started and cannot move`;
+      const text = `${referenceOf(container.image)} needs Docker, because ${reason}, but its broker has started and cannot move`;
       this.settings.note(text);
       throw new DockerError(501, `odradek: ${text}`);
     }
@@ -256,7 +268,7 @@ export class Engine {
   /** Beside a daemon, a utility is replaced only if it may need a replaced broker. Real containers need the real sshd. */
   private findServable(name: string): Image | null {
     const utility = findUtilityImage(name);
-    if (utility === null) return findImage(name);
+    if (utility === null) return this.findKnown(name);
     const isClient = utility.program === 'kcat' || utility.program === 'socat';
     return this.daemon === null || (this.replacesAll && isClient) ? utility : null;
   }
@@ -278,14 +290,15 @@ export class Engine {
 
   private async giveUp(container: DockerContainer, cause: unknown): Promise<void> {
     if (cause instanceof RejectedSettingError && (this.daemon === null || container.hasServed)) {
-      const text = `${container.image.name} has failed, because ${cause.message}`;
+      const text = `${referenceOf(container.image)} has failed, because ${cause.message}`;
       this.settings.note(text);
       throw new DockerError(400, `odradek: ${text}`);
     }
     await this.handOver(container, messageOf(cause));
   }
 
-  private daemonFor({ name }: Image, reason: string): Daemon {
+  private daemonFor(image: Image, reason: string): Daemon {
+    const name = referenceOf(image);
     if (this.daemon === null) throw this.refusal(name, reason, 400);
     const { note, testing } = this.settings;
     note(
@@ -301,16 +314,16 @@ export class Engine {
     networks: DockerContainer['networks'],
   ): DockerContainer {
     const { note, onLog } = this.settings;
-    const label = `${image.name} #${++this.createdCount}`;
+    const label = `${referenceOf(image)} #${++this.createdCount}`;
     const container: DockerContainer = new DockerContainer(
       this.stack,
       spec,
       { name, label, image, networks },
       {
-        warn: (text) => note(`${image.name}: ${text}`),
+        warn: (text) => note(`${referenceOf(image)}: ${text}`),
         onLog: (line) => onLog(label, line),
         onServing: ({ title }) => {
-          note(`${image.name} is replaced by Odradek, as ${title}`);
+          note(`${referenceOf(image)} is replaced by Odradek, as ${title}`);
           this.reportReferences();
         },
         onExit: () =>
@@ -321,7 +334,7 @@ export class Engine {
       },
     );
     if (image.program !== undefined && image.program !== 'sshd')
-      note(`${image.name} is replaced by Odradek's interpreter`);
+      note(`${referenceOf(image)} is replaced by Odradek's interpreter`);
     this.containers.add(container);
     return container;
   }
@@ -350,7 +363,11 @@ async function recreate(
   );
   const body = { ...spec, Hostname: hostName, HostConfig: { ...spec.HostConfig, PortBindings } };
   const url = `/containers/create?${new URLSearchParams({ name })}`;
-  const { Id } = await daemon.createWithPull(url, image.name, Buffer.from(JSON.stringify(body)));
+  const { Id } = await daemon.createWithPull(
+    url,
+    referenceOf(image),
+    Buffer.from(JSON.stringify(body)),
+  );
   try {
     for (const { directory: path, archive } of uploads)
       await daemon.send(
@@ -366,7 +383,7 @@ async function recreate(
       .send('DELETE', `/containers/${Id}?force=1&v=1`)
       .catch((cause: unknown) =>
         note(
-          `cannot remove a container of ${image.name}: ${messageOf(cause)}. Run: docker rm -fv ${Id}`,
+          `cannot remove a container of ${referenceOf(image)}: ${messageOf(cause)}. Run: docker rm -fv ${Id}`,
         ),
       );
     throw error;

@@ -1,6 +1,7 @@
 /** The containers that this run has created in the daemon. They and the replaced ones cannot reach each other. */
 
-import { findImage, type Image } from '../image/images.ts';
+import { referenceOf } from '../image/image-aliases.ts';
+import type { Image } from '../image/images.ts';
 import type { Container } from '../stack/container.ts';
 import { DEFAULT_NETWORK, type NetworkHost } from '../stack/network.ts';
 import type { ContainerSpec } from './container-spec.ts';
@@ -14,6 +15,11 @@ type RealContainer = {
 
 export class RealContainers {
   private readonly byId: Map<string, RealContainer> = new Map();
+  private readonly findImage: (name: string) => Image | null;
+
+  constructor(findImage: RealContainers['findImage']) {
+    this.findImage = findImage;
+  }
 
   add(id: string, container: RealContainer): void {
     this.byId.set(id, container);
@@ -39,7 +45,7 @@ export class RealContainers {
 
   /** Returns why a utility belongs with the real containers, or null. */
   findNeed({ program }: Image, { HostConfig }: ContainerSpec): string | null {
-    const images = [...this.byId.values()].map(({ spec }) => findImage(spec.Image ?? ''));
+    const images = [...this.byId.values()].map(({ spec }) => this.findImage(spec.Image ?? ''));
     if (
       program !== undefined &&
       images.some((it) => it?.kind === 'kafka' || it?.kind === 'redpanda')
@@ -75,7 +81,7 @@ export class RealContainers {
         const name =
           names.find((it) => hosts.includes(it)) ?? viaHost.find((it) => text.includes(it));
         if (name === undefined) return [];
-        const reason = `Odradek has replaced ${own.image.name}`;
+        const reason = `Odradek has replaced ${referenceOf(own.image)}`;
         return `${spec.Image} runs in Docker and refers to ${name}, but cannot reach it, because ${reason}`;
       });
     });

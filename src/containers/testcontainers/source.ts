@@ -9,7 +9,7 @@ import { readNodeConfig } from '../../start/node-config.ts';
 import { BrokerHost } from '../../testing/host/broker-host.ts';
 import { confineUncaughtErrors } from '../../testing/host/error-scope.ts';
 import type { BrokerSource } from '../../testing/run/broker-watch.ts';
-import { findImage } from '../image/images.ts';
+import { ALIASES_VARIABLE, DECLARE_OWN_IMAGE, parseImageAliases } from '../image/image-aliases.ts';
 import { serveDockerApi } from './api/server.ts';
 import { type Daemon, findDaemon } from './daemon.ts';
 import { Engine, type EngineSettings } from './engine.ts';
@@ -37,6 +37,7 @@ export async function testcontainersSource({
   readNodeConfig({ kafkaVersion, overrides });
   const daemon = await findDaemon(process.env);
   confineUncaughtErrors();
+  const aliases = parseImageAliases(process.env[ALIASES_VARIABLE]);
   const host = new BrokerHost();
   const printed = new Set<string>();
   const note = (text: string): void => {
@@ -47,7 +48,14 @@ export async function testcontainersSource({
     const onLog = (label: string, line: string): void => {
       if (showsLog && !isQuiet) printNote(`[${label}] ${line}`);
     };
-    const engine = new Engine({ ...options, daemon, note, testing: { host, watch }, onLog });
+    const engine = new Engine({
+      ...options,
+      daemon,
+      aliases,
+      note,
+      testing: { host, watch },
+      onLog,
+    });
     const temporary = resolve(tmpdir());
     const parent = Buffer.byteLength(temporary) > PARENT_BYTES_MAX ? '/tmp' : temporary;
     // Only the user can enter this directory.
@@ -60,7 +68,7 @@ export async function testcontainersSource({
       rmSync(directory, { recursive: true, force: true });
       await engine.close();
       const images = [...engine.requestedImages];
-      if (isFirst && !images.some(findImage)) note(unusedNote(images));
+      if (isFirst && !images.some((it) => engine.findKnown(it))) note(unusedNote(images));
     };
     return { env: libraryVariables(path, engine.daemon, process.env), stop };
   };
@@ -68,7 +76,7 @@ export async function testcontainersSource({
 
 function unusedNote(images: readonly string[]): string {
   if (images.length > 0)
-    return `the command requested no Kafka image that Odradek replaces, only ${images.join(', ')}`;
+    return `the command requested no Kafka image that Odradek replaces, only ${images.join(', ')}. ${DECLARE_OWN_IMAGE}`;
   return (
     'the command requested no container. Its tests may be cached or skipped, DOCKER_HOST may not reach them, ' +
     'or tc.host in ~/.testcontainers.properties may name another daemon. ' +

@@ -104,3 +104,16 @@ it('the error for a file without a broker names the file beside it that has one'
   expect(() => planServices(read(directory), [])).toThrow(/has one: use --compose .*queue\.yml/);
   expect(read(directory).sharedNetworks).toEqual(['shared']);
 });
+
+it('refuses a remote include, and reads /dev/null as an empty file of variables', () => {
+  const directory = directoryWith({
+    'compose.yaml': 'services: { app: { image: "${A:-none}" } }',
+    'remote.yaml': 'include: ["oci://registry.example/queue:1"]',
+    '.env': 'A=a',
+  });
+  expect(() => read(directory, { files: ['remote.yaml'] })).toThrow(
+    'names the remote file oci://registry.example/queue:1: save it',
+  );
+  if (process.platform !== 'win32')
+    expect(read(directory, { envFiles: ['/dev/null'] }).services[0]!.image).toBe('none');
+});

@@ -230,3 +230,15 @@ it.each([
   const { warnings } = await stackOf({ queue }, { [key]: value }).start();
   expect(warnings).toContainEqual(expect.stringContaining(`--override ${key} is ignored, because`));
 });
+
+it.each([
+  ['3.5', {}],
+  ['3.5', { KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS: 'queue:9093', NODE_ID: 3 }],
+  ['2.7', { ZOOKEEPER_CONNECT: 'zookeeper:2181' }],
+])('serves debezium/kafka:%s with %j', async (tag, variables) => {
+  const environment = { ...variables, ADVERTISED_HOST_NAME: 'localhost', ADVERTISED_PORT: port };
+  await stackOf({
+    queue: { ...queue, image: `debezium/kafka:${tag}`, command: 'start', environment },
+  }).start();
+  expect(await produce()).toBe('0');
+});

@@ -14,6 +14,7 @@ type Docker = {
   readonly stopped?: string;
   readonly isFileInvalid?: boolean;
   readonly dotEnv?: string;
+  readonly isPodman?: boolean;
 };
 type Outcome = { commands: string[]; generated: string; error: string };
 
@@ -30,7 +31,8 @@ afterEach(() => {
   syncBuiltinESMExports();
 });
 
-function answerTo(args: readonly string[], { stopped = '' }: Docker): string {
+function answerTo(args: readonly string[], { stopped = '', isPodman }: Docker): string {
+  if (args[0] === '--version' && isPodman) return 'podman version 4.3.1\n';
   if (args[0] === 'compose') return '2.40.0\n';
   if (args[0] === 'version') return 'linux/amd64\n';
   const isListed = ['ps', '--all', 'label=com.docker.compose.project=shop'].every((it) =>
@@ -47,7 +49,11 @@ async function compose(line: string, docker: Docker = {}): Promise<Outcome> {
   writeFileSync(join(directory, '.env'), docker.dotEnv ?? '');
   const outcome: Outcome = { commands: [], generated: '', error: '' };
   const execFile = (_: string, args: string[], __: object, done: (...all: unknown[]) => void) =>
-    done(null, answerTo(args, docker), '');
+    done(
+      docker.isPodman && args[0] === 'version' ? new Error('template') : null,
+      answerTo(args, docker),
+      '',
+    );
   const spawn = (_: string, args: string[]): EventEmitter => {
     const [, project, ...others] = args.filter((it) => !it.startsWith('--env-file='));
     const [own, generated = '', ...command] = others;
@@ -60,6 +66,7 @@ async function compose(line: string, docker: Docker = {}): Promise<Outcome> {
     return child;
   };
   vi.stubEnv('ODRADEK_KEEP', undefined);
+  vi.stubEnv('ODRADEK_CACHE', temporaryDirectory('cache'));
   vi.spyOn(childProcess, 'execFile').mockImplementation(execFile as never);
   vi.spyOn(childProcess, 'spawn').mockImplementation(spawn as never);
   vi.spyOn(process, 'exit').mockImplementation((code) => {
@@ -161,3 +168,10 @@ it.each<[string, Docker, string | undefined]>([
     expect(/"ODRADEK_SHORT_WAITS":"(\w+)"/.exec(generated)?.[1]).toBe(value);
   },
 );
+
+it('names Podman if its imitation of the command docker fails', async () => {
+  expect(await compose('up', { isPodman: true })).toMatchObject({
+    commands: [],
+    error: expect.stringContaining('needs Docker, but the command docker is podman version 4.3.1.'),
+  });
+});

@@ -50,7 +50,7 @@ it.each([
   ...['wait db --down-project', 'exec -u 0 -T kafka rm -v a', 'cp -a a kafka:/var/lib/kafka/data'],
 ])('refuses %s while the broker has a container of its own image', (line) => {
   expect(() => guard(line, [REAL])).toThrow(
-    /shop-kafka-1 \(confluentinc.*docker compose down.*-p shop-odradek/s,
+    /shop-kafka-1 \(confluentinc.*docker compose -p shop -f compose.yaml /s,
   );
   expect(() => guard(line, [{ ...REAL, isOurs: true }])).not.toThrow();
 });
@@ -75,7 +75,7 @@ it.each(['up -d db', 'up --no-deps app', 'run --no-deps app', 'restart --no-deps
   'refuses %s while the real broker runs, which any container may write to',
   (line) => {
     const running = { ...REAL, isRunning: true };
-    expect(() => guard(line, [running])).toThrow(/shop-kafka-1.*docker compose stop kafka,/);
+    expect(() => guard(line, [running])).toThrow(/shop-kafka-1.*docker stop shop-kafka-1$/ms);
     expect(() => guard(line, [{ ...running, isOurs: true }])).not.toThrow();
     expect(() => guard(line, [running], ['kafka'])).not.toThrow();
     expect(() => guard(line, [{ ...running, service: 'db', image: 'postgres' }])).not.toThrow();
@@ -140,9 +140,27 @@ it('refuses to remove services whose names it cannot have validated', () => {
   expect(() => guardData(args, project, plans, [])).toThrow('cannot read its options');
 });
 
-it('names the ways out that fit the command', () => {
-  expect(() => guard('down', [REAL])).toThrow('add --keep kafka before down, as in every command');
-  expect(() => guard('exec kafka ls', [REAL])).toThrow(/could enter .*use docker compose exec$/s);
+const PLAIN = 'docker compose -p shop -f compose.yaml';
+const KEEP = 'odradek compose --keep db --keep kafka -p shop -f compose.yaml';
+const REMOVE = 'docker stop shop-kafka-1 && docker rm --force shop-kafka-1';
+const BESIDE =
+  'docker stop shop-kafka-1 && odradek compose --keep db -p shop-odradek -f compose.yaml';
+
+it.each([
+  ['--profile a up -d', [REMOVE, ...[BESIDE, KEEP, PLAIN].map((it) => `${it} --profile=a up -d`)]],
+  ['down', [REMOVE, `${KEEP} down`, `${PLAIN} down`]],
+  ['down -v', [REMOVE, `${PLAIN} down -v`]],
+  ['exec kafka ls', [`${KEEP} exec kafka ls`, `${PLAIN} exec kafka ls`]],
+])('the ways out of %s name the containers, or the project and its files', (line, expected) => {
+  const { project, plans } = plan(SERVICES, { '.env': 'ODRADEK_KEEP=db' });
+  const args = parseComposeArguments(line.split(' '));
+  let message = '';
+  try {
+    guardData(args, project, plans, [{ ...REAL, isRunning: true }]);
+  } catch (error) {
+    message = (error as Error).message;
+  }
+  expect(message.match(/(?<=^ {4}).+/gm)).toEqual(expected);
 });
 
 it('refuses to scale a replaced broker', () => {

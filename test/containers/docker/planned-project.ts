@@ -1,9 +1,13 @@
 // Plans a project as `odradek compose` does, and merges the generated file into it.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { planNotes } from '../../../src/cli/compose/plan-notes.ts';
 import { TOOL_SYNTAX } from '../../../src/cli/rpk/tool-syntax.ts';
 import { type ComposeProject, readProject } from '../../../src/containers/compose/file/project.ts';
 import type { ComposeService } from '../../../src/containers/compose/file/service.ts';
+import { Advice } from '../../../src/containers/docker/advice.ts';
+import { parseComposeArguments } from '../../../src/containers/docker/compose-arguments.ts';
+import { affectedServices } from '../../../src/containers/docker/data-guard.ts';
 import { imagePrograms } from '../../../src/containers/docker/image-sources.ts';
 import { overrideFileText } from '../../../src/containers/docker/override-file.ts';
 import { planProject, type ServicePlan } from '../../../src/containers/docker/project-plan.ts';
@@ -17,6 +21,8 @@ type PlannedProject = {
   /** The title of each replaced service, and the reason of each that is kept. */
   readonly outcomes: { readonly [service: string]: string | undefined };
   textFor(isDown: boolean, pullPolicy?: string): string;
+  /** Returns what a command line prints before it runs Compose. */
+  notes(line: string): string;
   /** Returns a service as it is with the generated file. */
   merged(name: string): ComposeService;
 };
@@ -73,7 +79,15 @@ export function plan(
     project,
     plans,
     textFor,
-
+    notes: (line) => {
+      const args = parseComposeArguments(line.split(' '));
+      const settings = {
+        projectDirectory: directory,
+        hasTable: line === 'up',
+        advice: new Advice(args, project),
+      };
+      return planNotes(affectedServices(args, project, plans), plans, settings).join('\n');
+    },
     outcomes: Object.fromEntries(
       plans.map((it) => [
         it.name,

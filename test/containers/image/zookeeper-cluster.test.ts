@@ -72,7 +72,7 @@ describe('brokers with a replicated offsets topic', () => {
 
   it.each(['kafka', '10.0.0.2'])('broker 2 at %s is refused with the line to add', (host) => {
     expect(refusalOf(broker(2, host, REPLICATED))).toMatch(
-      /several brokers.*zookeeper.connect.*down --volumes.*\n {2}KAFKA_CONTROLLER_QUORUM_VOTERS: 1@/,
+      /several brokers.*zookeeper.connect.*remove the volumes.*\n {2}KAFKA_CONTROLLER_QUORUM_VOTERS: 1@/,
     );
   });
 

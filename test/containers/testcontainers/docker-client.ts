@@ -7,6 +7,7 @@ import { Program } from '../../cli/program-process.ts';
 import { until } from '../../support/until.js';
 
 export const IMAGE = 'confluentinc/cp-kafka:7.5.0';
+export const DECLARED_IMAGE = 'acme/events:1';
 const WAIT = 'while [ ! -f /start.sh ]; do sleep 0.1; done; /start.sh';
 
 export function tarOf(path: string, content: string | Buffer): Buffer {
@@ -34,6 +35,7 @@ export class DockerRun {
       PATH: process.env['PATH'],
       DOCKER_HOST: `unix://${daemonPath}`,
       TESTCONTAINERS_HOST_OVERRIDE: '127.0.0.1',
+      ODRADEK_IMAGE_ALIASES: `${DECLARED_IMAGE}=apache/kafka:3.8`,
     };
     const args = [
       'run',

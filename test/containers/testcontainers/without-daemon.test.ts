@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { buildProgram, killAll } from '../../cli/program-process.ts';
 import { accepts } from '../../support/accepts.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
-import { DockerRun, IMAGE } from './docker-client.ts';
+import { DECLARED_IMAGE, DockerRun, IMAGE } from './docker-client.ts';
 
 const directory = temporaryDirectory();
 const noDaemon = join(directory, 'none.sock');
@@ -236,7 +236,21 @@ describe('exec', () => {
   });
 });
 
+it('replaces a declared image under its own name', async () => {
+  const { Id } = await run.json('POST /containers/create', { Image: DECLARED_IMAGE });
+  await run.json(`POST /containers/${Id}/start`);
+  await run.printed(`${DECLARED_IMAGE} is replaced by Odradek, as Kafka 3.8`);
+  expect(await run.json(`GET /images/${DECLARED_IMAGE}/json`)).toMatchObject({
+    RepoTags: [DECLARED_IMAGE],
+  });
+});
+
 describe('what needs Docker', () => {
+  it("refuses Debezium's broker, and names the variable for an image of the user's own", async () => {
+    const { text } = await run.call('POST /containers/create', { Image: 'debezium/kafka:3.5' });
+    expect(text).toMatch(/needs Docker.*ODRADEK_IMAGE_ALIASES/);
+  });
+
   it.each([
     [{ Image: 'postgres:16' }, 'it is not a Kafka or Redpanda image that Odradek replaces'],
     [{ Env: ['KAFKA_CONFIG_PROVIDERS=file'] }, 'it sets config.providers'],

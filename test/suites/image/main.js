@@ -17,9 +17,13 @@ import { buildBaseImage, installDocker, startDaemon } from './daemon.js';
 import { printFirstAnswers } from './measure.js';
 import { moduleCases } from './modules.js';
 import { noticeCases } from './notices.js';
+import { adviceCases } from './projects/advice.js';
+import { debeziumCases } from './projects/debezium.js';
 import { printFirstRecords } from './projects/first-record.js';
 import { CURRENT_COMPOSE, installCompose, prepareProjects } from './projects/project.js';
 import { realDataCases } from './projects/real-data.js';
+import { recordCases } from './projects/records.js';
+import { mountCases } from './projects/shared-mounts.js';
 import { wholeProjectCases } from './projects/whole-projects.js';
 import { replacedImageCases } from './replaced-images.js';
 import { serviceCases } from './services.js';
@@ -44,6 +48,12 @@ const cases = [
   // The cases with several containers or a JVM run one at a time, so that a small machine has enough resources.
   ...withFlags({ isExclusive: true }, [...composeCases, ...serviceCases, ...replacedImageCases]),
   ...withFlags({ isExclusive: true }, [...wholeProjectCases(options.release), ...realDataCases]),
+  ...withFlags({ isExclusive: true, isLong: true }, [
+    ...adviceCases,
+    ...recordCases,
+    ...mountCases,
+    ...debeziumCases,
+  ]),
   ...withFlags({ isExclusive: true, isLong: true }, [...moduleCases, ...besideCases]),
 ];
 let daemon;

@@ -3,6 +3,12 @@ import { statSync } from 'node:fs';
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import { UserError } from '../../../base/user-error.ts';
 import { entriesOf } from '../../image/container-listeners.ts';
+import {
+  ALIASES_VARIABLE,
+  findAlias,
+  type ImageAliases,
+  parseImageAliases,
+} from '../../image/image-aliases.ts';
 import { type ComposeService, readService, valuesOf } from './service.ts';
 import { parseEnvFile, type Variables } from './variables.ts';
 import { readText, readYamlFile, shownPath, type YamlValue } from './yaml-value.ts';
@@ -29,6 +35,8 @@ export type ComposeProject = {
   /** Whether `COMPOSE_PROJECT_NAME` is set, even if an option takes precedence. */
   readonly hasNameVariable: boolean;
   readonly directory: string;
+  /** The directory in which the user has typed the command. */
+  readonly workingDirectory: string;
   readonly files: readonly string[];
   /** The files of variables that were read. A later one takes precedence. */
   readonly envFiles: readonly string[];
@@ -36,6 +44,9 @@ export type ComposeProject = {
   readonly variable: Variables['get'];
   /** The networks whose name another project can refer to, because the file sets it or declares them `external`. */
   readonly sharedNetworks: readonly string[];
+  /** The declared volumes, by their key in the file. `name` is Docker's name. */
+  readonly volumes: ReadonlyMap<string, { readonly name: string; readonly isExternal: boolean }>;
+  readonly aliases: ImageAliases;
   readonly services: readonly ComposeService[];
   /** The services of profiles that are not active. */
   readonly inactive: readonly ComposeService[];
@@ -45,6 +56,8 @@ export type ComposeProject = {
 
 export class NoComposeFileError extends UserError {}
 
+/** Compose can download a file from Git or from a registry. Odradek cannot. */
+export const REMOTE_FILE: RegExp = /^\w\w+:\/\/|^git@/;
 const FILE_NAMES = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
 const OVERRIDE_NAMES = [
   'compose.override.yml',
@@ -73,13 +86,16 @@ export function readProject(choice: ProjectChoice): ComposeProject {
   const roots = withIncludes(own, { count: 0 });
   const sections = valuesOf(roots, 'services');
   const unsetVariables = new Map<string, Set<string>>();
+  const aliases = parseImageAliases(get(ALIASES_VARIABLE));
   const all = [...new Set(sections.flatMap((it) => [...it.entries().keys()]))].flatMap((key) => {
     unset = new Set();
     unsetVariables.set(key, unset);
     const definitions = valuesOf(sections, key).flatMap((it) => withBases(it, sections, 0));
     if (definitions.length > 0 && !/^(?!\.+$)[\w.-]+$/.test(key))
       throw definitions.at(-1)!.error('is not a valid service name');
-    return definitions.length === 0 ? [] : [readService(key, definitions, roots)];
+    return definitions.length === 0
+      ? []
+      : [withAlias(readService(key, definitions, roots), aliases)];
   });
   if (all.length === 0) throw new UserError(`${shownPath(files[0]!)} has no services`);
   const active =
@@ -93,8 +109,18 @@ export function readProject(choice: ProjectChoice): ComposeProject {
   return {
     ...{ name, directory, files, envFiles, variable: get, services, inactive, unsetVariables },
     hasNameVariable: Boolean(variables.get('COMPOSE_PROJECT_NAME')),
+    workingDirectory: choice.directory,
     sharedNetworks: sharedNetworksOf(roots),
+    volumes: volumesOf(roots, name),
+    aliases,
   };
+}
+
+/** A declaration also covers an image that the project builds. */
+function withAlias(service: ComposeService, aliases: ImageAliases): ComposeService {
+  const image = findAlias(aliases, service.image);
+  if (image === undefined) return service;
+  return { ...service, image, declaredImage: service.image, isBuilt: false };
 }
 
 /** Without `--file`, the working directory's `.env` can name the files, and takes precedence over the project's. */
@@ -141,6 +167,26 @@ function sharedNetworksOf(roots: readonly YamlValue[]): string[] {
   }
 }
 
+/** Docker reports the errors of this section too. */
+function volumesOf(roots: readonly YamlValue[], project: string): ComposeProject['volumes'] {
+  const sections = valuesOf(roots, 'volumes').filter((it) => it.isMapping);
+  const read = (key: string): [string, { name: string; isExternal: boolean }] => {
+    const definitions = valuesOf(sections, key).filter((it) => it.isMapping);
+    const external = valuesOf(definitions, 'external').at(-1);
+    const isExternal = external !== undefined && (external.isMapping || isTrue(external.text()));
+    const name = valuesOf(external?.isMapping ? [external] : definitions, 'name')
+      .at(-1)
+      ?.text();
+    return [key, { name: name ?? (isExternal ? key : `${project}_${key}`), isExternal }];
+  };
+  try {
+    return new Map(sections.flatMap((it) => [...it.entries().keys()].map(read)));
+  } catch (error) {
+    if (error instanceof UserError) return new Map();
+    throw error;
+  }
+}
+
 function listedFiles({ get }: Variables): string[] | undefined {
   return (get('COMPOSE_FILE') || undefined)?.split(get('COMPOSE_PATH_SEPARATOR') || delimiter);
 }
@@ -182,6 +228,11 @@ function withIncludes(roots: readonly YamlValue[], total: { count: number }): Ya
   const read = (item: YamlValue): YamlValue[] => {
     if (++total.count > INCLUDES_MAX)
       throw item.error(`forms a cycle, or exceeds ${INCLUDES_MAX} files`);
+    const remote = (item.isMapping ? (item.get('path')?.items() ?? []) : [item]).find((it) =>
+      REMOTE_FILE.test(it.text()),
+    );
+    if (remote !== undefined)
+      throw remote.error(`names the remote file ${remote.text()}: save it, and include its path`);
     const pathsOf = (key: string): string[] | undefined =>
       item.isMapping
         ? item

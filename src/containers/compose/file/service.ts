@@ -21,6 +21,8 @@ export type ComposeService = {
   /** The file and the line of the definition. */
   readonly where: string;
   readonly image: string;
+  /** The image in the file, if the user has declared it to be `image`. */
+  readonly declaredImage?: string;
   /** Whether the service has a `build`, so that `image` names only the result. */
   readonly isBuilt: boolean;
   readonly hostName: string;
@@ -35,6 +37,8 @@ export type ComposeService = {
   readonly command: readonly string[] | null;
   /** The commands of `post_start`. */
   readonly hooks: readonly (readonly string[])[];
+  /** The commands of `pre_start` and `pre_stop` that run in the service's own image. */
+  readonly otherHooks?: readonly (readonly string[])[];
   /** The `test` of `healthcheck`, as a command. It is empty if there is none. */
   readonly healthCheck: readonly string[];
   readonly workingDir: string;
@@ -44,7 +48,7 @@ export type ComposeService = {
   readonly mounts: ReadonlyMap<string, ComposeMount>;
   /** The target of each mount in the long syntax as it is written, which is the key by which Compose merges it. */
   readonly writtenTargets: ReadonlyMap<string, string>;
-  /** The paths of the field `tmpfs`. */
+  /** The paths of the field `tmpfs`, and of the volumes with that type. */
   readonly tmpfs: readonly string[];
   /** The services or containers of `volumes_from`. */
   readonly volumesFrom: readonly string[];
@@ -95,6 +99,9 @@ export function readService(name: string, definitions: Values, roots: Values): C
   const ports = new Map(list('ports', portsOf).map((it) => [`${it.published}:${it.target}`, it]));
   const replicas =
     field('scale', lastText) || field('deploy', (it) => lastText(valuesOf(it, 'replicas')));
+  const otherHooks = ['pre_start', 'pre_stop'].flatMap((key) =>
+    list(key, (it) => (it.get('image') ? [] : [wordsOf(it.get('command')) ?? []])),
+  );
   return {
     name,
     where: definitions.at(-1)!.where,
@@ -111,6 +118,7 @@ export function readService(name: string, definitions: Values, roots: Values): C
     entrypoint: field('entrypoint', (it) => wordsOf(it.at(-1))),
     command: field('command', (it) => wordsOf(it.at(-1))),
     hooks: list('post_start', (it) => [wordsOf(it.require('command')) ?? []]),
+    ...(otherHooks.length > 0 && { otherHooks }),
     healthCheck: field('healthcheck', (it) => checkOf(valuesOf(it, 'test').at(-1))),
     workingDir: field('working_dir', lastText),
     user: field('user', lastText),
@@ -121,7 +129,12 @@ export function readService(name: string, definitions: Values, roots: Values): C
       ...list('secrets', (it) => [configOf(it, valuesOf(roots, 'secrets'), '/run/secrets')]),
     ]),
     writtenTargets: new Map(list('volumes', writtenTargetOf)),
-    tmpfs: list('tmpfs', (it) => [posix.resolve('/', it.text().split(':')[0]!)]),
+    tmpfs: [
+      ...list('tmpfs', (it) => [posix.resolve('/', it.text().split(':')[0]!)]),
+      ...list('volumes', (it) =>
+        it.isMapping && it.get('type')?.text() === 'tmpfs' ? [volumeOf(it)[0]] : [],
+      ),
+    ],
     volumesFrom: list('volumes_from', (it) => [it.text().replace(/:r[ow]$/, '')]),
     dependsOn: field('depends_on', namesOf),
     awaited: field('depends_on', awaitedOf),

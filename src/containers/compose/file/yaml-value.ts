@@ -138,6 +138,7 @@ export function shownPath(path: string): string {
 export function readText(path: string, referrer?: YamlValue): string {
   const refuse = (problem: string): UserError =>
     new UserError(`${referrer ? `${referrer.where}: ` : ''}${shownPath(path)} ${problem}`);
+  if (path === '/dev/null') return '';
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats === undefined) throw refuse('does not exist');
   if (!stats.isFile()) throw refuse('is not a file');

@@ -82,6 +82,7 @@ function isIgnoredByBroker(image: Image, name: string, variables: Environment): 
   if (name === 'SCHEMA_REGISTRY_LISTENERS') return true;
   if (name === 'KAFKA_REST_LISTENERS') return !isConfluentLocal(image);
   if (name === 'BROKER_ID_COMMAND') return !isWurstmeister && !isBitnami(image);
+  if (image.variables.has(name)) return false;
   if (WURSTMEISTER_VARIABLE.test(name)) return !isWurstmeister;
   if (BITNAMI_FILE_VARIABLE.test(name)) return !isBitnami(image);
   if ([BITNAMI_VARIABLE, BITNAMI_USER_VARIABLE, BITNAMI_TLS_VARIABLE].some((it) => it.test(name)))

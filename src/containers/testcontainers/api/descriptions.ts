@@ -2,6 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { availableParallelism, totalmem } from 'node:os';
+import { referenceOf } from '../../image/image-aliases.ts';
 import type { Image } from '../../image/images.ts';
 import { exposedPortsOf, healthCommandOf } from '../container-spec.ts';
 import type { DockerContainer } from '../docker-container.ts';
@@ -47,7 +48,7 @@ export function imageId(name: string): string {
 }
 
 export function describeImage(image: Image): object {
-  const { name } = image;
+  const name = referenceOf(image);
   const Config = { Env: [], ExposedPorts: exposedPortsOf(image), Labels: {} };
   return {
     Id: imageId(name),
@@ -77,7 +78,7 @@ export function describeContainer(container: DockerContainer): object {
     Created: container.createdAt.toISOString(),
     Path,
     Args,
-    Image: imageId(image.name),
+    Image: imageId(referenceOf(image)),
     Platform: 'linux',
     State: {
       Status: status,
@@ -119,8 +120,8 @@ export function summarizeContainer(container: DockerContainer): object {
   return {
     Id: container.id,
     Names: [`/${container.name}`],
-    Image: image.name,
-    ImageID: imageId(image.name),
+    Image: referenceOf(image),
+    ImageID: imageId(referenceOf(image)),
     Command: container.command.join(' '),
     Created: Math.floor(container.createdAt.getTime() / 1000),
     State: container.status,

@@ -1,5 +1,7 @@
 /** Decides from its first line whether Odradek answers a request, and how. */
+
 import { randomBytes } from 'node:crypto';
+import { referenceOf } from '../../image/image-aliases.ts';
 import type { Image } from '../../image/images.ts';
 import type { Endpoint } from '../container-spec.ts';
 import type { DockerContainer } from '../docker-container.ts';
@@ -105,9 +107,9 @@ function withoutDaemon({ route }: Target): Handler {
 
 /** If the daemon lacks the image, the library must ask for a pull, because only that request has its credentials. */
 async function inspectImage({ daemon, imagesById }: Engine, image: Image): Promise<Reply> {
-  if (await daemon?.needsPull(image.name))
-    return [404, { message: `No such image: ${image.name}` }];
-  imagesById.set(imageId(image.name), image);
+  if (await daemon?.needsPull(referenceOf(image)))
+    return [404, { message: `No such image: ${referenceOf(image)}` }];
+  imagesById.set(imageId(referenceOf(image)), image);
   return [200, describeImage(image)];
 }
 
@@ -152,7 +154,7 @@ function matches(container: DockerContainer, filter: string, values: readonly st
   if (filter === 'name') return values.some((it) => name.match(it) ?? `/${name}`.match(it));
   if (filter === 'id') return values.some((it) => id.startsWith(it));
   if (filter === 'status') return values.includes(status);
-  return filter === 'ancestor' && values.includes(image.name);
+  return filter === 'ancestor' && values.includes(referenceOf(image));
 }
 
 /** The Node.js and Python libraries create a container first, and connect it to its network afterwards. */

@@ -84,6 +84,13 @@ export class Project {
     return run('docker', ['compose', ...wordsOf(line)], this.optionsWith(options));
   }
 
+  /** Runs a line as the user would type it, in a shell that finds `odradek`. */
+  type(line, options) {
+    const definition = 'odradek() { "$NODE" "$LAUNCHER" "$@"; }';
+    const env = { NODE: process.execPath, LAUNCHER: launcher, ...options?.env };
+    return run('sh', ['-c', `${definition}; ${line}`], this.optionsWith({ ...options, env }));
+  }
+
   optionsWith(options = {}) {
     return { cwd: this.directory, ...options, env: { ...this.env, ...options.env } };
   }
@@ -98,7 +105,10 @@ export class Project {
       const logs = await this.docker([...byName, 'logs', '--tail=15'], outside);
       throw new Error(`${error.message}\n${logs.slice(-4000)}`, { cause: error });
     } finally {
-      await this.docker([...byName, 'down', '--volumes', '--timeout=0'], outside);
+      await this.docker(
+        [...byName, 'down', '--volumes', '--remove-orphans', '--timeout=0'],
+        outside,
+      );
     }
   }
 }

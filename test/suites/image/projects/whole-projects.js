@@ -28,6 +28,10 @@ export const wholeProjectCases = (release) => [
   ...[
     ['three brokers with ZooKeeper', playCluster],
     ['change capture from a PostgreSQL container', playChangeCapture],
+    [
+      'the profiles of a project that is only named, and commands without effect',
+      playSmallCommands,
+    ],
     ["Compose's options, exit codes and signals", () => playOptions()],
     ["Compose's options, with the oldest Compose", () => playOptions(OLDEST_COMPOSE)],
     ['a Compose that is too old', refuseOldCompose],
@@ -98,7 +102,10 @@ async function playExecutable(release) {
   const services = { zookeeper: ZOOKEEPER, kafka: broker('kafka'), app };
   const project = new Project({ 'compose.yaml': { services } });
   await project.withExecutable(await hostExecutable(release)).use(async () => {
-    assert.match(await project.odradek('up --detach --wait'), /building the image/);
+    assert.match(await project.odradek('--dry-run up --detach'), /first builds the image/);
+    const output = await project.odradek('up --detach --wait');
+    assert.match(output, /building the image/);
+    assert.doesNotMatch(output, /RECOVERY/);
     assert.match(await project.odradek('run --rm app kafka:9092 orders 1 first'), /read first$/m);
   });
 }
@@ -129,7 +136,7 @@ async function playCluster() {
 }
 
 /** The database is this machine's PostgreSQL, which the base image mounts. */
-function postgres() {
+export function postgres() {
   const bin = postgresPrograms();
   const server = `${bin}/initdb -A trust -U postgres /tmp/db && echo 'host all all all trust' >>/tmp/db/pg_hba.conf &&
     exec ${bin}/postgres -D /tmp/db -h '*' -k /tmp -c wal_level=logical`;
@@ -262,6 +269,28 @@ async function playOptions(composeVersion) {
     child.kill('SIGTERM');
     await exited;
     assert.deepEqual(await running(), []);
+  });
+}
+
+async function playSmallCommands() {
+  const tools = { image: BASE_IMAGE, command: 'sleep infinity', init: true, profiles: ['tools'] };
+  const services = { kafka: { image: 'apache/kafka' }, tools };
+  await new Project({ 'compose.yaml': { services } }).use(async (project) => {
+    const named = `-p ${project.name}`;
+    const labelled = ['--filter', `label=com.docker.compose.project=${project.name}`];
+    const offline = { env: { DOCKER_HOST: `unix://${project.directory}/absent.sock` } };
+    assert.match(await project.odradek('--env-file /dev/null config', offline), /ODRADEK_LOG_DIR/);
+    await project.odradek(`${named} --profile tools up --detach`);
+    // Docker Desktop passes the files of this label to Compose.
+    const label = '{{index .Config.Labels "com.docker.compose.project.config_files"}}';
+    const files = await run('docker', ['inspect', '--format', label, `${project.name}-kafka-1`]);
+    const again = files
+      .trim()
+      .split(',')
+      .flatMap((it) => ['-f', it]);
+    assert.doesNotMatch(await project.docker([...again, 'up', '--detach']), /Recreate/);
+    await project.odradek(`${named} down`);
+    assert.equal(await run('docker', ['ps', '--all', '--quiet', ...labelled]), '');
   });
 }
 

@@ -1,0 +1,38 @@
+/**
+ * Finds the projects that already use Debezium's broker. Earlier releases of Odradek ran that image, so replacing it
+ * unasked would take the topics from a project that has worked.
+ */
+import { readdirSync } from 'node:fs';
+import type { ComposeProject } from '../compose/file/project.ts';
+import { DEBEZIUM_KAFKA } from '../image/images.ts';
+import type { ProjectContainer } from './docker-cli.ts';
+import { sourceOf } from './kafka-data.ts';
+import { ownVolumeName } from './override-file.ts';
+import type { ServicePlan } from './project-plan.ts';
+
+export function isNewlyReplaced({ image, declaredImage, replacement }: ServicePlan): boolean {
+  return replacement !== undefined && declaredImage === undefined && DEBEZIUM_KAFKA.test(image);
+}
+
+/** `volumes` has the names of the daemon's volumes. A service that has run as Odradek goes on doing so. */
+export function hasEarlierData(
+  plan: ServicePlan,
+  project: ComposeProject,
+  containers: readonly ProjectContainer[],
+  volumes: readonly string[],
+): boolean {
+  const own = containers.filter((it) => it.service === plan.name);
+  if (own.some((it) => !it.isOurs)) return true;
+  if (own.length > 0 || volumes.includes(ownVolumeName(project, plan))) return false;
+  const { mounts, hostDirectories } = plan.replacement!.data;
+  const names = [...mounts.values()].map((it) => project.volumes.get(sourceOf(it))?.name);
+  return volumes.some((it) => names.includes(it)) || hostDirectories.some(mayHoldData);
+}
+
+function mayHoldData(directory: string): boolean {
+  try {
+    return readdirSync(directory).some((it) => !it.startsWith('.'));
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code !== 'ENOENT';
+  }
+}

@@ -1,0 +1,72 @@
+/** Tests Debezium's broker image, and the images that a user declares. */
+import { expect, it } from 'vitest';
+import { planServices } from '../../../src/containers/compose/roles.ts';
+import { plan } from '../docker/planned-project.ts';
+
+const DEBEZIUM = 'quay.io/debezium/kafka';
+
+it.each([
+  ['1.7', '3.0'],
+  ['1.9.7.Final', '3.2'],
+  ['2.7', '3.7'],
+  ['3.0.0.Final', '3.9'],
+  ['3.4', '4.1'],
+])('debezium/kafka:%s runs as Kafka %s', (tag, release) => {
+  const { outcomes } = plan({ kafka: { image: `${DEBEZIUM}:${tag}` } });
+  expect(outcomes['kafka']).toBe(`broker, as Kafka ${release}`);
+});
+
+it("joins Debezium's brokers that share a ZooKeeper, and hides /kafka/data", () => {
+  const broker = (id: number): object => ({
+    image: `${DEBEZIUM}:2.7`,
+    environment: { BROKER_ID: id, ZOOKEEPER_CONNECT: 'zookeeper:2181', KAFKA_LOG_DIRS: '/ignored' },
+    volumes: [`data-${id}:/kafka/data`],
+  });
+  const { merged } = plan({
+    zookeeper: { image: 'debezium/zookeeper' },
+    a: broker(5),
+    b: broker(6),
+  });
+  expect(Object.fromEntries(merged('b').environment)).toMatchObject({
+    KAFKA_BROKER_ID: '6',
+    KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://b:9092',
+    KAFKA_CONTROLLER_QUORUM_VOTERS: '5@a:19201,6@b:19202',
+  });
+  expect(merged('b').mounts.get('/kafka/data')).toEqual({ volume: '' });
+  expect(merged('b').mounts.get('/var/lib/odradek')).toEqual({ volume: 'odradek-b' });
+});
+
+it("does not take Debezium's topic watcher for a broker", () => {
+  const watcher = { image: DEBEZIUM, command: 'watch-topic -a orders' };
+  expect(plan({ kafka: { image: DEBEZIUM }, watcher }).outcomes['watcher']).toBeUndefined();
+});
+
+const OWN = { events: { image: 'acme/events:7', environment: { KAFKA_PROCESS_ROLES: 'broker' } } };
+
+it.each(['acme/events', 'acme/events:7'])('replaces the declared image %s', (name) => {
+  const { notes, project } = plan(OWN, {
+    '.env': `ODRADEK_IMAGE_ALIASES=${name}=bitnami/kafka:3.6`,
+  });
+  expect(notes('up')).toMatch(/^events +acme\/events:7 +Odradek: broker, as Kafka 3.6$/m);
+  expect(planServices(project, [])).toMatchObject([{ role: 'server' }]);
+});
+
+it('names the variable where it meets an unknown image', () => {
+  const { notes, project } = plan(OWN, {
+    '.env': 'ODRADEK_IMAGE_ALIASES=acme/events:8=apache/kafka',
+  });
+  expect(notes('up')).toContain('ODRADEK_IMAGE_ALIASES');
+  expect(() => planServices(project, [])).toThrow('ODRADEK_IMAGE_ALIASES=acme/events=apache/kafka');
+  expect(plan({ kafka: { image: 'acme/kafka' } }).notes('up')).toContain(
+    'ODRADEK_IMAGE_ALIASES=acme/kafka=',
+  );
+});
+
+it.each([
+  ['acme/events', 'is invalid'],
+  ['acme/events=postgres', 'names no image that Odradek replaces'],
+])('refuses the declaration %s', (text, problem) => {
+  expect(() => plan(OWN, { '.env': `ODRADEK_IMAGE_ALIASES=${text}` })).toThrow(
+    `"${text}" ${problem}`,
+  );
+});

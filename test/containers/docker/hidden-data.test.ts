@@ -1,0 +1,179 @@
+/** Tests what the services get of a mount that holds Kafka's data, and what the user is told about that. */
+import { symlinkSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { expect, it } from 'vitest';
+import { parse } from 'yaml';
+import { broker, plan, ZOOKEEPER } from './planned-project.ts';
+
+const BITNAMI = { image: 'bitnami/kafka:3.6', volumes: ['./queue:/bitnami/kafka'] };
+const CONFLUENT = { image: 'confluentinc/cp-kafka', volumes: ['data:/var/lib/kafka/data'] };
+const DATA = { 'queue/data/meta.properties': '', 'queue/data/orders-0/0.log': '' };
+const CONFIG = 'queue/config/server.properties';
+
+type Mount = { type: string; source: string; target: string; read_only?: boolean };
+
+/** Returns the read-only mounts that the generated file adds to a service, as `SOURCE:TARGET`. */
+function restoredIn(name: string, { textFor, project }: ReturnType<typeof plan>): string[] {
+  const mounts: Mount[] = parse(textFor(false)).services[name].volumes;
+  return mounts
+    .filter((it) => it.type === 'bind' && it.read_only)
+    .map((it) => `${relative(project.directory, it.source).replaceAll('\\', '/')}:${it.target}`);
+}
+
+it("brings back the config and the script beside Kafka's data, and has the broker read the config", () => {
+  const init = {
+    ...BITNAMI,
+    depends_on: ['queue'],
+    volumes: ['./queue:/s'],
+    command: 'bash /s/a.sh',
+  };
+  const planned = plan(
+    { queue: BITNAMI, init },
+    { ...DATA, [CONFIG]: 'num.partitions=6', 'queue/a.sh': 'kafka-topics.sh --list' },
+  );
+  expect(restoredIn('init', planned)).toEqual(['queue/a.sh:/s/a.sh', 'queue/config:/s/config']);
+  expect(restoredIn('queue', planned)).toContain(`${CONFIG}:/mnt/shared/config/server.properties`);
+  expect(planned.notes('up')).not.toContain('warning');
+});
+
+it('brings back a seed inside the data directory, but nothing that a server has written', () => {
+  const names =
+    'meta.properties .lock recovery-point-offset-checkpoint a-0/0.log b-1.0f-delete/0.log seed.json';
+  const files = Object.fromEntries(names.split(' ').map((it) => [`data/${it}`, '']));
+  const kafka = { ...CONFLUENT, volumes: ['./data:/var/lib/kafka/data'] };
+  expect(restoredIn('kafka', plan({ kafka }, files))).toEqual([
+    'data/seed.json:/var/lib/kafka/data/seed.json',
+  ]);
+});
+
+it('does not bring back the data of a broker that the file no longer has', () => {
+  const files = { ...DATA, 'queue/old/meta.properties': '', 'queue/old/a-0/0.log': '' };
+  expect(restoredIn('queue', plan({ queue: BITNAMI }, files))).toEqual([]);
+});
+
+it.each<[string, object, object, string]>([
+  [
+    'a config that describes the node',
+    { queue: BITNAMI },
+    { [CONFIG]: 'node.id=7' },
+    'queue does not read /bitnami/kafka/config/server.properties',
+  ],
+  ['a jar', { queue: BITNAMI }, { 'queue/a.jar': '' }, 'queue does not read /bitnami/kafka/a.jar'],
+  [
+    'an entry that a helper would change',
+    {
+      queue: BITNAMI,
+      fix: { image: 'busybox', command: 'chown -R 1001 /a', volumes: ['./queue:/a'] },
+    },
+    { 'queue/b.txt': '' },
+    'fix does not get /a/b.txt',
+  ],
+  [
+    'a file in a named volume',
+    {
+      queue: {
+        ...BITNAMI,
+        volumes: ['data:/bitnami'],
+        environment: { KAFKA_CFG_SSL_KEYSTORE_LOCATION: '/bitnami/a.jks' },
+      },
+    },
+    {},
+    'queue does not get /bitnami/a.jks',
+  ],
+])('replaces the broker, and warns of %s', (_, services, files, text) => {
+  const { outcomes, notes } = plan(services, { ...DATA, ...files });
+  expect(outcomes['queue']).toBe('broker, as Kafka 3.6');
+
+  expect(notes('up')).toContain(
+    `warning: ${text}, in a mount with Kafka's data. To run real Kafka instead:\n    odradek compose --keep queue -p shop`,
+  );
+});
+
+it.runIf(process.platform !== 'win32')(
+  'warns of a symbolic link, which could lead to the data',
+  () => {
+    const planned = plan({ queue: BITNAMI }, DATA);
+    symlinkSync('data', join(planned.project.directory, 'queue/current'));
+    expect(restoredIn('queue', planned)).toEqual([]);
+    expect(planned.notes('up')).toContain('queue does not get /bitnami/kafka/current');
+  },
+);
+
+it.each<[object]>([
+  [{ kafka: CONFLUENT }],
+  [{ queue: BITNAMI }],
+  [
+    {
+      queue: {
+        ...BITNAMI,
+        volumes: ['data:/bitnami'],
+        environment: { KAFKA_CFG_LOG_DIRS: '/bitnami/kafka/data' },
+      },
+    },
+  ],
+  [
+    {
+      kafka: CONFLUENT,
+      fix: { image: 'busybox', command: 'chown -R 1000 /a/b', volumes: ['data:/a'] },
+    },
+  ],
+])('does not warn of the ordinary mounts of %j', (services) => {
+  expect(plan(services, DATA).notes('up')).not.toContain('warning');
+});
+
+it("names each service that still mounts Kafka's data, also without the table", () => {
+  const { notes } = plan(
+    {
+      ...{ kafka: CONFLUENT, queue: BITNAMI },
+      prepare: { image: 'node', volumes: ['data:/data'] },
+      app: { build: '.', volumes: ['.:/app'] },
+      db: { image: 'postgres', volumes: ['rows:/data'] },
+    },
+    DATA,
+  );
+  expect(notes('up')).toMatch(/^prepare +node +still mounts Kafka's data at \/data$/m);
+  expect(notes('up')).toMatch(/^app .* still mounts Kafka's data at \/app\/queue\/data$/m);
+  expect(notes('up')).not.toMatch(/^db/m);
+  expect(notes('run prepare')).toBe("odradek: prepare still mounts Kafka's data at /data");
+});
+
+it.each(['run --rm app', 'watch', 'start'])(
+  '%s says that it starts a broker that keeps its image',
+  (line) => {
+    const services = { kafka: CONFLUENT, app: { build: '.', depends_on: ['kafka'] } };
+    expect(plan(services, {}, ['kafka']).notes(line)).toBe(
+      'odradek: kafka runs real Kafka, because --keep or ODRADEK_KEEP names it',
+    );
+    expect(plan(services).notes(line)).toBe('');
+  },
+);
+
+it.each<[string[], object, string[]]>([
+  [
+    ['a', 'b', 'c'],
+    { KAFKA_AUTHORIZER_CLASS_NAME: 'kafka.security.authorizer.AclAuthorizer' },
+    ['a'],
+  ],
+  [['a', 'b'], {}, ['a', 'b']],
+  [['a', 'b', 'c'], {}, []],
+  [['a'], {}, []],
+])(
+  'of the brokers %j with %j, the table says that %j cannot fail over',
+  (names, variables, expected) => {
+    const brokers = Object.fromEntries(names.map((it) => [it, broker(it, variables)]));
+    const table = plan({ zookeeper: ZOOKEEPER, ...brokers }).notes('up');
+    expect(table.match(/^\w+(?= .*cannot fail over)/gm) ?? []).toEqual(expected);
+  },
+);
+
+it.each(['pre_start', 'pre_stop'])(
+  'keeps a broker whose hook %s runs a missing program',
+  (hook) => {
+    const outcomeWith = (fields: object) =>
+      plan({ kafka: { ...CONFLUENT, [hook]: [fields] } }).outcomes['kafka'];
+    expect(outcomeWith({ command: 'jcmd 1' })).toBe(
+      "kept: it runs jcmd, which Odradek's image cannot run",
+    );
+    expect(outcomeWith({ command: 'sleep 1' })).toMatch(/^broker/);
+  },
+);

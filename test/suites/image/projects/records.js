@@ -1,0 +1,196 @@
+// Tests that Odradek's records go when Kafka's would, and survive everything else, above all a new version of Odradek.
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { run, temporaryDirectory } from '../../../support/run.js';
+import { OLDEST_COMPOSE, Project } from './project.js';
+
+const DATA = '/var/lib/kafka/data';
+const CONFLUENT = 'confluentinc/cp-kafka:7.6.0';
+const NEXT_VERSION = 'odradek-next-version';
+const RUN = '/etc/confluent/docker/run';
+const IN_LAYER = { image: 'apache/kafka:4.0.0', environment: { KAFKA_LOG_DIRS: '/tmp/logs' } };
+const WIPED = {
+  image: CONFLUENT,
+  volumes: [`data:${DATA}`],
+  command: ['bash', '-c', `rm -rf ${DATA}/* && ${RUN}`],
+};
+const [UP, UPGRADE] = ['up -d', `--image ${NEXT_VERSION} up -d`];
+
+/** Each step is a command, or a change of the service that `up` then applies, and whether the record survives it. */
+const HISTORIES = [
+  [
+    "in the container's layer",
+    IN_LAYER,
+    [
+      [UP, true],
+      ['restart', true],
+      [UPGRADE, true],
+      ['--short-waits up -d', true],
+      ['--dry-run up -d --force-recreate', true],
+      ['up -d --force-recreate', false],
+      [UP, true],
+      [UPGRADE, true],
+      [{ image: 'apache/kafka:3.7.0' }, false],
+      [{ hostname: 'other' }, false],
+    ],
+  ],
+  [
+    "in the container's layer, with the oldest Compose",
+    IN_LAYER,
+    [
+      [UPGRADE, true],
+      [{ hostname: 'other' }, false],
+    ],
+    OLDEST_COMPOSE,
+  ],
+  [
+    'in an anonymous volume',
+    { image: CONFLUENT },
+    [
+      ['up -d --force-recreate', true],
+      [{ image: 'confluentinc/cp-kafka:7.7.0' }, true],
+    ],
+  ],
+  [
+    'in a tmpfs',
+    { image: CONFLUENT, tmpfs: [DATA] },
+    [
+      [UPGRADE, true],
+      ['restart', false],
+    ],
+  ],
+  [
+    'in a directory that the script empties',
+    WIPED,
+    [
+      [UP, true],
+      ['restart', false],
+      [UPGRADE, true],
+      ['down', false],
+    ],
+  ],
+  [
+    'in a directory that the script empties only if it is unformatted',
+    {
+      ...WIPED,
+      command: ['bash', '-c', `[ -f ${DATA}/meta.properties ] || rm -rf ${DATA}/*; ${RUN}`],
+    },
+    [
+      ['restart', true],
+      ['down', true],
+      ['down -v', false],
+    ],
+  ],
+  ['in a bind mount', { image: CONFLUENT, volumes: [`./data:${DATA}`] }, [['down -v', true]]],
+];
+
+export const recordCases = [
+  ...HISTORIES.map(([where, ...history]) => [
+    `records that Kafka would keep ${where}`,
+    () => playHistory(...history),
+  ]),
+  ['the records of the first release survive in its anonymous volume', upgradeFirstRelease],
+  ['an older tag names what is wrong with the records', refuseOlderTag],
+].map(([name, play]) => ({ name: `odradek compose: ${name}`, run: play }));
+
+const fileWith = (kafka) => ({ services: { kafka }, volumes: { data: {} } });
+const tool = (name, ...args) => [
+  'exec',
+  '-T',
+  'kafka',
+  'bash',
+  '-c',
+  [name, '--bootstrap-server localhost:9092', ...args].join(' '),
+];
+
+async function produce(project) {
+  await project.odradek(tool('echo parcel | kafka-console-producer', '--topic parcels'));
+}
+
+async function hasRecord(project) {
+  if (!(await project.odradek(tool('kafka-topics', '--list'))).includes('parcels')) return false;
+  const consume = tool(
+    'kafka-console-consumer',
+    '--topic parcels --from-beginning --max-messages 1',
+  );
+  assert.match(await project.odradek(consume), /^parcel$/m);
+  return true;
+}
+
+/** Builds an image that differs from the project's current one, as that of a later release does. */
+async function buildNextVersion(project) {
+  const image = await run('docker', [
+    'inspect',
+    '--format={{.Config.Image}}',
+    `${project.name}-kafka-1`,
+  ]);
+  const context = temporaryDirectory('next');
+  writeFileSync(join(context, 'Dockerfile'), `FROM ${image}LABEL version=next\n`);
+  await run('docker', ['build', `--tag=${NEXT_VERSION}`, context], {
+    env: { DOCKER_BUILDKIT: '0' },
+  });
+}
+
+async function playHistory(first, steps, composeVersion) {
+  let kafka = first;
+  await new Project({ 'compose.yaml': fileWith(kafka) }, composeVersion).use(async (project) => {
+    await project.odradek(UP);
+    await buildNextVersion(project);
+    await produce(project);
+    for (const [step, survives] of steps) {
+      if (typeof step === 'string') await project.odradek(step);
+      else kafka = { ...kafka, ...step };
+      writeFileSync(join(project.directory, 'compose.yaml'), JSON.stringify(fileWith(kafka)));
+      if (typeof step !== 'string' || step.startsWith('down')) await project.odradek(UP);
+      assert.equal(await hasRecord(project), survives, JSON.stringify(step));
+      if (!survives) await produce(project);
+    }
+  });
+}
+
+/** The first release with this command wrote this file, which has no label for a generation. */
+async function upgradeFirstRelease() {
+  for (const kafka of [IN_LAYER, { ...WIPED, volumes: [] }]) {
+    const generated = {
+      image: NEXT_VERSION,
+      labels: { 'odradek.replaces': kafka.image },
+      environment: {
+        ODRADEK_REPLACES: kafka.image,
+        ODRADEK_LOG_DIR: '/var/lib/odradek/data',
+        KAFKA_ODRADEK_KAFKA_VERSION: '3.6',
+      },
+      volumes: [
+        { type: 'tmpfs', target: DATA },
+        { type: 'volume', target: '/var/lib/odradek' },
+      ],
+    };
+    await new Project({ 'compose.yaml': fileWith(kafka), 'old.yaml': fileWith(generated) }).use(
+      async (project) => {
+        await project.odradek(UP);
+        await buildNextVersion(project);
+        await project.odradek('down -v');
+        await project.docker('-f compose.yaml -f old.yaml up -d');
+        await produce(project);
+        for (const line of [UP, UP, UPGRADE]) {
+          await project.odradek(line);
+          assert.ok(await hasRecord(project), line);
+        }
+      },
+    );
+  }
+}
+
+async function refuseOlderTag() {
+  const file = fileWith({ image: 'confluentinc/cp-kafka:$TAG' });
+  await new Project({ 'compose.yaml': file, '.env': 'TAG=8.0.0' }).use(async (project) => {
+    await project.odradek(UP);
+    await produce(project);
+    assert.match(
+      await project.odradek('up --exit-code-from kafka', { env: { TAG: '7.7.0' }, exitCode: 1 }),
+      /the records are newer than confluentinc\/cp-kafka:7.7.0. Go back to the earlier tag/,
+    );
+    await project.odradek(UP);
+    assert.ok(await hasRecord(project));
+  });
+}
