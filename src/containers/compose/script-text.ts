@@ -19,7 +19,10 @@ export function scriptText(
     for (const word of new Set(text.match(/[\w./-]+/g)))
       for (const directory of [workingDir, '/usr/local/bin', ...mounts.keys()]) {
         const path = posix.resolve('/', directory, word);
-        if (extension.test(posix.extname(path)) && files.has(path)) texts.add(files.readText(path));
+        if (!extension.test(posix.extname(path)) || !files.has(path)) continue;
+        // The words of a compiled program would lead to every other program in its mount.
+        const content = files.readText(path);
+        if (!content.includes('\0')) texts.add(content);
       }
   return [...texts].join('\n').replace(/^[ \t]*#.*/gm, '');
 }

@@ -1,10 +1,10 @@
 /** Finds the mounts in which a service's own image keeps Kafka's data. Odradek's containers never get them. */
 import { isAbsolute, join, posix, relative, sep } from 'node:path';
 import type { ComposeMount, ComposeService } from '../compose/file/service.ts';
-import { configText } from '../compose/script-text.ts';
+import { configText, scriptText } from '../compose/script-text.ts';
 import { entriesOf } from '../image/container-listeners.ts';
 import { MOUNTED_CONFIGS } from '../image/container-options.ts';
-import type { Image } from '../image/images.ts';
+import { type Image, isBitnami } from '../image/images.ts';
 import { alwaysDeletedTrees, deletedTrees } from './deleting-script.ts';
 
 /** Odradek's image declares a volume here, and so do Confluent's and Apache's. */
@@ -78,10 +78,15 @@ export function brokerData(service: ComposeService, image: Image): KafkaData {
       'path' in mount && isBelow(it, target) ? join(mount.path, posix.relative(target, it)) : [],
     ),
   );
-  const lostAt = findLoss(service, used, configured.length > 0);
+  // The image may ignore any other setting, and then use its default.
+  const variables = ['KAFKA_LOG_DIRS', ...(isBitnami(image) ? ['KAFKA_CFG_LOG_DIRS'] : [])];
+  const isCertain =
+    isDebezium || (image.kind === 'kafka' && variables.some((it) => service.environment.get(it)));
+  const lostAt = findLoss(service, isCertain ? used : [...used, ...defaults], isCertain);
   const deleted = lostAt === 'start' ? [] : deletedTrees(service);
   const mayDelete = used.find((it) => deleted.some((tree) => isBelow(it, tree)));
-  const survivesDown = used.some(isDurable);
+  const nodeDirectory = `${DEBEZIUM_VOLUME}/${image.variables.get('KAFKA_BROKER_ID')}`;
+  const survivesDown = (isDebezium ? [nodeDirectory] : used).some(isDurable);
   return { mounts, directories: used, hostDirectories, survivesDown, lostAt, mayDelete };
 }
 
@@ -91,9 +96,10 @@ function findLoss(
   isConfigured: boolean,
 ): KafkaData['lostAt'] {
   const targets = [...service.mounts.keys()];
-  // A company's own image, or a config that was not read, may put the data elsewhere.
+  // A company's own image, a link, or a config that was not read, may put the data elsewhere.
   const mayBeElsewhere =
     service.declaredImage !== undefined ||
+    /\bln\s/.test(scriptText(service)) ||
     directories.some((it) => it.includes('$')) ||
     (!isConfigured &&
       targets.some((it) => isBelow(it, MOUNTED_CONFIGS) || isBelow(MOUNTED_CONFIGS, it)));

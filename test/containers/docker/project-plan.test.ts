@@ -228,3 +228,9 @@ it.each([
       expect(merged(name).environment.get('KAFKA_CONTROLLER_QUORUM_VOTERS')).toBe(voters);
   },
 );
+
+it('does not read a mounted binary as a script', () => {
+  const app = { image: 'acme/app', volumes: ['./bin:/app'], command: '/app/run' };
+  const files = { 'bin/run': '\0 kafka-topics --zookeeper zookeeper:2181' };
+  expect(plan({ ...STACK, app }, files).outcomes['kafka']).toBe(BROKER);
+});

@@ -31,6 +31,8 @@ it.each<[object, string | undefined]>([
     { ...APACHE, volumes: ['config:/mnt/shared/config'] },
     { ...APACHE, environment: { KAFKA_LOG_DIRS: `/tmp/a,${DATA}` } },
     { ...CONFLUENT, tmpfs: ['/var/lib'] },
+    { ...CONFLUENT, environment: { KAFKA_CFG_LOG_DIRS: '/tmp/a', KAFKA_LOG_DIR: '/tmp/b' } },
+    { ...APACHE, command: ['sh', '-c', 'ln -s /a /tmp/kafka-logs; /etc/kafka/docker/run'] },
     running(`rm -rf ${DATA}/lost+found`),
     running(`rm -f ${DATA}/*`),
     running(`rm -rf "${DATA}/*"`),

@@ -95,26 +95,20 @@ export const recordCases = [
 ].map(([name, play]) => ({ name: `odradek compose: ${name}`, run: play }));
 
 const fileWith = (kafka) => ({ services: { kafka }, volumes: { data: {} } });
-const tool = (name, ...args) => [
-  'exec',
-  '-T',
-  'kafka',
-  'bash',
-  '-c',
-  [name, '--bootstrap-server localhost:9092', ...args].join(' '),
-];
+const SERVER = '--bootstrap-server localhost:9092';
 
-async function produce(project) {
-  await project.odradek(tool('echo parcel | kafka-console-producer', '--topic parcels'));
+function inBroker({ name }, script) {
+  return run('docker', ['exec', `${name}-kafka-1`, 'bash', '-c', script]);
+}
+
+function produce(project) {
+  return inBroker(project, `echo parcel | kafka-console-producer ${SERVER} --topic parcels`);
 }
 
 async function hasRecord(project) {
-  if (!(await project.odradek(tool('kafka-topics', '--list'))).includes('parcels')) return false;
-  const consume = tool(
-    'kafka-console-consumer',
-    '--topic parcels --from-beginning --max-messages 1',
-  );
-  assert.match(await project.odradek(consume), /^parcel$/m);
+  if (!(await inBroker(project, `kafka-topics ${SERVER} --list`)).includes('parcels')) return false;
+  const consume = `kafka-console-consumer ${SERVER} --topic parcels --from-beginning --max-messages 1`;
+  assert.match(await inBroker(project, consume), /^parcel$/m);
   return true;
 }
 
