@@ -18,6 +18,7 @@ import {
 import {
   findCompose,
   findPlatform,
+  type Generation,
   hashServices,
   hasImage,
   listContainers,
@@ -32,11 +33,7 @@ import {
   survivesVolumes,
 } from '../../containers/docker/override-file.ts';
 import { planProject, type ServicePlan } from '../../containers/docker/project-plan.ts';
-import {
-  type Generation,
-  hasGenerations,
-  nextGeneration,
-} from '../../containers/docker/record-generations.ts';
+import { hasGenerations, nextGeneration } from '../../containers/docker/record-generations.ts';
 import { withUsedProfiles } from '../../containers/docker/used-profiles.ts';
 import { writeGeneratedFile } from '../../containers/docker/work-directory.ts';
 import { parseShortWaits, SHORT_WAITS_VARIABLE } from '../../start/short-waits.ts';
@@ -159,7 +156,9 @@ async function planInvocation({
     (it) => !it.isOurs && plans.some(({ name, replacement }) => replacement && name === it.service),
   );
   const commands = [...removeCommands(real), advice.withOption('--replace', kept)];
-  const line = `odradek: to switch ${kept.join(', ')} to Odradek, with no topics, and lose any data outside named volumes and bind mounts: ${commands.join(' && ')}`;
+  const line =
+    `odradek: to switch ${kept.join(', ')} to Odradek, with no topics, ` +
+    `and lose any data outside named volumes and bind mounts: ${commands.join(' && ')}`;
   return { plans: plan(kept), switchLines: [line] };
 }
 

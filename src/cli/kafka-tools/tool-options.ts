@@ -1,6 +1,6 @@
 /**
- * Parses options as Apache Kafka's tools do (joptsimple, but without abbreviations): `--name value`, `--name=value`, the same with one dash,
- * flags, and options with an optional value. Error messages match Kafka's, because scripts depend on them.
+ * Parses options as Apache Kafka's tools do (joptsimple, but without abbreviations): `--name value`, `--name=value`,
+ * `-name value`, flags, and options with an optional value. Error messages match Kafka's, because scripts depend on them.
  */
 
 import { UserError } from '../../base/user-error.ts';

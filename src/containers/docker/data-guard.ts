@@ -207,7 +207,8 @@ function realContainersError(
   const edit =
     named === undefined ? '' : `. First remove each container_name, as in ${named.where}`;
   const lines = [
-    `${args.command} was not run, because it could ${enters ? 'enter' : 'change or remove'} containers that may hold real Kafka's data:`,
+    `${args.command} was not run, because it could ${enters ? 'enter' : 'change or remove'} ` +
+      "containers that may hold real Kafka's data:",
     ...real.map(({ name, image }) => `  ${name} (${image})`),
     'Choose one of these:',
     !enters &&

@@ -2,7 +2,6 @@
 
 import { UserError } from '../../base/user-error.ts';
 import { outputOf } from '../../platform/process/child-process.ts';
-import type { Generation } from './record-generations.ts';
 
 /** The oldest release that is tested. Those before 2.24.4 cannot read `!override` in the generated file. */
 const OLDEST_COMPOSE = [2, 26] as const;
@@ -18,6 +17,14 @@ export const DEFINITION_LABEL = 'odradek.definition';
 
 /** The platform of the daemon, which need not be the host's. */
 export type Platform = { readonly name: string; readonly architecture: NodeJS.Architecture };
+
+/** The labels by which record-generations.ts decides whether a new container keeps the records. */
+export type Generation = {
+  /** Empty until the records are discarded for the first time. */
+  readonly id: string;
+  /** Compose's hash of the service in the user's own files. Empty if it is unknown. */
+  readonly definition: string;
+};
 
 export type ProjectContainer = {
   readonly name: string;

@@ -10,11 +10,15 @@ import { imageOf } from '../compose/service-image.ts';
 import { MOUNTED_CONFIGS } from '../image/container-options.ts';
 import { REPLACES_VARIABLE } from '../image/images.ts';
 import { GENERATION_VARIABLE, VOLATILE_VARIABLE } from '../image/runtime/expired-records.ts';
-import { DEFINITION_LABEL, GENERATION_LABEL, REPLACES_LABEL } from './docker-cli.ts';
+import {
+  DEFINITION_LABEL,
+  GENERATION_LABEL,
+  type Generation,
+  REPLACES_LABEL,
+} from './docker-cli.ts';
 import { type DataAccess, dataAccessOf, dataSources } from './hidden-data.ts';
 import { IMAGE_VOLUME, isBelow, likelyDataVolumes } from './kafka-data.ts';
 import type { ServicePlan } from './project-plan.ts';
-import type { Generation } from './record-generations.ts';
 import type { Replacement } from './replacement.ts';
 import { restoredConfig } from './restored-config.ts';
 

@@ -5,15 +5,8 @@
  */
 import { randomUUID } from 'node:crypto';
 import { type ComposeArguments, hasFlag } from './compose-arguments.ts';
-import type { ProjectContainer } from './docker-cli.ts';
+import type { Generation, ProjectContainer } from './docker-cli.ts';
 import type { ServicePlan } from './project-plan.ts';
-
-export type Generation = {
-  /** Empty until the records are discarded for the first time. */
-  readonly id: string;
-  /** Compose's hash of the service in the user's own files. Empty if it is unknown. */
-  readonly definition: string;
-};
 
 export function hasGenerations({ replacement }: ServicePlan): boolean {
   return replacement?.data.lostAt !== undefined;

@@ -41,5 +41,6 @@ export function referenceOf({ name, declaredName }: Image): string {
 }
 
 export function aliasAdvice(name: string): string {
-  return `If it behaves like a known image, declare that, as in ${ALIASES_VARIABLE}=${splitReference(name).repository}=apache/kafka`;
+  const { repository } = splitReference(name);
+  return `If it behaves like a known image, declare that, as in ${ALIASES_VARIABLE}=${repository}=apache/kafka`;
 }
