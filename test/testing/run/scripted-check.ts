@@ -9,15 +9,27 @@ import { kindOf } from '../../../src/testing/verdict/faults/fault.ts';
 import { type FaultForm, formOf } from '../../../src/testing/verdict/faults/fault-form.ts';
 
 const COUNTS = { batchCount: 10, recordCount: 10, copyCount: 0, repeatedKeyCount: 0 };
-export const FEEDER = { ...COUNTS, name: 'orders test', library: null, hasAcks: true, inputs: [] };
-export const OUTPUT = {
+export const FEEDER: object = {
+  ...COUNTS,
+  name: 'orders test',
+  library: null,
+  hasAcks: true,
+  inputs: [],
+};
+export const OUTPUT: object = {
   ...FEEDER,
   name: 'bills shop',
   inputs: ['orders billing'],
   hasBusyInput: true,
 };
-export const COPIED = [FEEDER, { ...OUTPUT, recordCount: 11, copyCount: 1, repeatedKeyCount: 1 }];
-export const readerOf = (topic: string, group: string) => ({
+export const COPIED: object[] = [
+  FEEDER,
+  { ...OUTPUT, recordCount: 11, copyCount: 1, repeatedKeyCount: 1 },
+];
+export const readerOf = (
+  topic: string,
+  group: string,
+): { group: string; [field: string]: unknown } => ({
   name: `${topic} ${group}`,
   topic,
   group,
@@ -29,7 +41,7 @@ export const readerOf = (topic: string, group: string) => ({
   committedCount: 10,
   isCaughtUp: true,
 });
-export const BILLING = readerOf('orders', 'billing');
+export const BILLING: object = readerOf('orders', 'billing');
 
 const EMPTY_AUDIT = { losses: [], accepted: [], producedRecords: 1, fetchedRecords: 1 };
 
@@ -76,12 +88,17 @@ function faultsOf(chaos: ChaosPlan | null, fault?: object, streamCount?: number)
   );
 }
 
+type Judged = { status: number | string; text: string; plans: ChaosPlan[] };
+
 function chaosOf({ chaos, ...plan }: RunPlan): ChaosPlan | null {
   return chaos && { ...plan, ...chaos, kind: kindOf(chaos.fault), form: formOf(chaos.fault) };
 }
 
 /** `options` has the settings, and the traffic of every run. With `seed`, the faults are not planned. */
-export async function judge(script: Script, options: Result & Record<string, unknown> = {}) {
+export async function judge(
+  script: Script,
+  options: Result & Record<string, unknown> = {},
+): Promise<Judged> {
   const plans: ChaosPlan[] = [];
   const runOnce = async (plan: RunPlan) => {
     const chaos = chaosOf(plan);
@@ -155,13 +172,15 @@ export const isVisit = ({ kind, form }: ChaosPlan): boolean =>
   kind === 'secondMember' && form?.stallMs === undefined;
 export const never: Script = () => false;
 export const fails = { fails: true };
-export const SIXTEEN = Array.from({ length: 16 }, (_, at) => readerOf('orders', `g${at}`));
+export const SIXTEEN: { group: string }[] = Array.from({ length: 16 }, (_, at) =>
+  readerOf('orders', `g${at}`),
+);
 export const hitCount = ({ targets }: ChaosPlan): number =>
   targets![0]!.filter((it) => it.position > 0).length;
 export const kindsOf = (plans: readonly ChaosPlan[]): string[] => plans.map(({ kind }) => kind);
 /** A second test writes its input while the group of the first is busy. */
-export const MAILS = { ...OUTPUT, name: 'mails test', hasAcks: false };
-export const PARALLEL = {
+export const MAILS: object = { ...OUTPUT, name: 'mails test', hasAcks: false };
+export const PARALLEL: { writers: object[]; readers: object[] } = {
   writers: [FEEDER, MAILS],
   readers: [BILLING, readerOf('mails', 'mailer')],
 };
