@@ -39,7 +39,7 @@ export type NodeOptions = ConfigSources & {
   readonly memory?: boolean | undefined;
   /** Sets `odradek.strict`. */
   readonly strict?: boolean | undefined;
-  /** Sets `odradek.short.waits`. */
+  /** The default of `odradek.short.waits`. */
   readonly shortWaits?: boolean | undefined;
   /** Turns `odradek.group.quick.restart` on, unless the configs set it, are strict, or describe a complete node. */
   readonly quickRestart?: boolean | undefined;
@@ -172,7 +172,8 @@ export function userProperties(options: NodeOptions): Map<string, string> {
   const said = [parseProperties(inFile), propertiesFromEnvironment(environment), overrides];
   const given = resolveProviders(new Map(said.flatMap((source) => [...source])), options);
   if (options.strict !== undefined) given.set(STRICT_CONFIG, String(options.strict));
-  if (options.shortWaits !== undefined) given.set(SHORT_WAITS_CONFIG, String(options.shortWaits));
+  if (options.shortWaits !== undefined && !given.has(SHORT_WAITS_CONFIG))
+    given.set(SHORT_WAITS_CONFIG, String(options.shortWaits));
   if (options.kafkaVersion !== undefined) given.set(KAFKA_VERSION_CONFIG, options.kafkaVersion);
   const isDecided =
     given.has(QUICK_RESTART_CONFIG) ||

@@ -3,7 +3,7 @@
  * node's final config, so it also covers a config that an entry point starts to set later.
  */
 import type { KafkaConfig } from '../broker/core/config/kafka-config.ts';
-import { SHORT_WAITS_CONFIG, STRICT_CONFIG } from '../protocol/config/strict-mode.ts';
+import { STRICT_CONFIG } from '../protocol/config/strict-mode.ts';
 import { KAFKA_VERSION_CONFIG } from '../protocol/kafka-release.ts';
 import type { LaunchSpec } from './launch-spec.ts';
 import { DIRECTORY_CONFIGS } from './node-properties.ts';
@@ -16,7 +16,6 @@ const REASON_BY_CONFIG: ReadonlyMap<string, string> = new Map([
   ['log.dir', '--data-dir or log.dirs decides where the data is'],
   ['odradek.memory', IN_MEMORY],
   [STRICT_CONFIG, '--strict takes precedence'],
-  [SHORT_WAITS_CONFIG, '--short-waits takes precedence'],
   [KAFKA_VERSION_CONFIG, '--kafka-version takes precedence'],
   ['odradek.tier', '--tier takes precedence'],
   [ADMIN_LISTENER, "--admin-port decides the admin server's port"],
@@ -34,6 +33,7 @@ const DEFEATED_OPTIONS: readonly (readonly [
   ['--user', 'users', /^listener\.security\.protocol\.map=.*\bSASL_\w+\s*:\s*(?:PLAINTEXT|SSL)\b/i],
   ['--tls', 'tls', /^(?:listener\.name\.(?:sasl_)?ssl\.)?ssl\.keystore\.(?:key|location)=./],
   ['--tls', 'tls', /^listener\.security\.protocol\.map=.*SSL\s*:\s*\w*PLAINTEXT/i],
+  ['--short-waits', 'shortWaits', /^odradek\.short\.waits=\s*false/i],
   ['--tier', 'tier', /^remote\.log\.storage\.system\.enable=\s*false/i],
   ['--tier', 'tier', /^rsm\.config\.storage\.(?:root|s3\.bucket\.name|backend\.class)=/],
 ];

@@ -4,6 +4,7 @@ import type { Environment } from '../platform/config/config-sources.ts';
 import { differsIn, modeOf, SHORT_WAITS_CONFIG } from '../protocol/config/strict-mode.ts';
 
 export const SHORT_WAITS_VARIABLE = 'ODRADEK_SHORT_WAITS';
+export const DELAY_REMOVED_CONFIG = 'odradek.rebalance.delay.removed';
 
 type Properties = ReadonlyMap<string, string>;
 type Entry = readonly [string, string];
@@ -16,26 +17,31 @@ const CLASSIC_DELAY = 'group.initial.rebalance.delay.ms';
 const STREAMS_DELAY = 'group.streams.initial.rebalance.delay.ms';
 const HEARTBEAT_INTERVAL_MS = '300';
 
-const CONFIGS: Readonly<Record<Wait, (given: Properties) => readonly Entry[]>> = {
-  // The marker lets a failure report tell this default from a delay that the suite has removed itself.
-  rebalanceDelay: (given) => [
-    [CLASSIC_DELAY, '0'],
-    [STREAMS_DELAY, '0'],
-    ...(given.has(CLASSIC_DELAY) || given.has(STREAMS_DELAY)
-      ? []
-      : [['odradek.rebalance.delay.removed', 'true'] as const]),
-  ],
-  // Members learn of a rebalance only at the next heartbeat, so with Kafka's 5 s a second consumer would wait up to 10 s.
-  heartbeats: (given) =>
-    ['consumer', 'share', 'streams'].flatMap((type): Entry[] => {
-      const [interval, min, max] = ['', 'min.', 'max.'].map(
-        (bound) => `group.${type}.${bound}heartbeat.interval.ms`,
-      );
-      if ([interval, min, max].some((key) => given.has(key!))) return [];
-      return [interval, min].map((key) => [key!, HEARTBEAT_INTERVAL_MS]);
-    }),
-  earlyFetch: () => [['odradek.fetch.early.response', 'auto']],
-};
+const CONFIGS: Readonly<Record<Wait, (given: Properties, isDefault: boolean) => readonly Entry[]>> =
+  {
+    // The marker lets a failure report tell this default from a delay that the suite has removed itself.
+    rebalanceDelay: (given) => [
+      [CLASSIC_DELAY, '0'],
+      [STREAMS_DELAY, '0'],
+      ...(given.has(CLASSIC_DELAY) || given.has(STREAMS_DELAY)
+        ? []
+        : [[DELAY_REMOVED_CONFIG, 'true'] as const]),
+    ],
+    // Members learn of a rebalance only at the next heartbeat, so with Kafka's 5 s a second consumer would wait up to 10 s.
+    // The minimum decides the response to a group's config, so only a local broker's default lowers it.
+    heartbeats: (given, isDefault) =>
+      ['consumer', 'share', 'streams'].flatMap((type): Entry[] => {
+        const [interval, min, max] = ['', 'min.', 'max.'].map(
+          (bound) => `group.${type}.${bound}heartbeat.interval.ms`,
+        );
+        if ([interval, min, max].some((key) => given.has(key!))) return [];
+        return (isDefault ? [interval, min] : [interval]).map((key) => [
+          key!,
+          HEARTBEAT_INTERVAL_MS,
+        ]);
+      }),
+    earlyFetch: () => [['odradek.fetch.early.response', 'auto']],
+  };
 
 /**
  * Returns the configs to add to `given`. `byDefault` has the waits that are short if neither `odradek.short.waits` nor its
@@ -53,9 +59,10 @@ export function shortWaitConfigs(
   const waits = (mode.hasShortWaits === null ? byDefault : ALL_WAITS).filter((it) =>
     differsIn(mode, it),
   );
-  return [...fromVariable, ...waits.flatMap((it) => CONFIGS[it](given))].filter(
-    ([key]) => !given.has(key),
+  const configs = waits.flatMap((it) =>
+    CONFIGS[it](given, !mode.isStrict && byDefault.includes(it)),
   );
+  return [...fromVariable, ...configs].filter(([key]) => !given.has(key));
 }
 
 /** Parses the value of `SHORT_WAITS_VARIABLE`. Returns undefined if it is not set, or empty. */

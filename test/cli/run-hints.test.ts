@@ -1,10 +1,12 @@
 /** The lines that `odradek run` prints when a result has depended on a difference, or on a race, with the real KafkaJS. */
+
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { freePort } from '../support/free-port.js';
+import { writeStack } from '../support/seeded-stack.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { buildProgram, killAll, Program } from './program-process.ts';
 
@@ -139,4 +141,20 @@ it('prints the lines for a Compose stack, and its startup warnings only once', a
   const failed = await run('subscribeFirst', ['--compose', file, ...KAFKAS_RESPONSES]);
   expect(failed.lines.at(-1)).toContain('was UNKNOWN_TOPIC_OR_PARTITION');
   expect(failed.lines.filter((it) => it.includes('ODRADEK_UNSET_VARIABLE'))).toHaveLength(1);
+});
+
+it("prints nothing for a subscribe() that succeeds on the Compose file's Kafka with ZooKeeper", async () => {
+  const directory = temporaryDirectory();
+  await writeStack(directory, ['true']);
+  const file = join(directory, 'compose.yaml');
+  const skipped = ['--compose-skip', 'connect', '--compose-skip', 'init'];
+  for (const options of [[], KAFKAS_RESPONSES]) {
+    const { code, lines } = await run('subscribeFirst', [
+      '--compose',
+      file,
+      ...skipped,
+      ...options,
+    ]);
+    expect([code, lines.filter((it) => it.includes('subscribe()'))]).toEqual([0, []]);
+  }
 });

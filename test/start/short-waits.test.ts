@@ -15,11 +15,8 @@ const SHORT_WAITS = {
   [REMOVED]: 'true',
   'group.streams.initial.rebalance.delay.ms': '0',
   'group.consumer.heartbeat.interval.ms': '300',
-  'group.consumer.min.heartbeat.interval.ms': '300',
   'group.share.heartbeat.interval.ms': '300',
-  'group.share.min.heartbeat.interval.ms': '300',
   'group.streams.heartbeat.interval.ms': '300',
-  'group.streams.min.heartbeat.interval.ms': '300',
   'odradek.fetch.early.response': 'auto',
 };
 
@@ -61,6 +58,19 @@ it('a strict cluster gets the short waits, and keeps its timeouts and replicatio
   };
   const expected = (await configsOf({})).map((it) => ({ ...it, ...SHORT_WAITS }));
   expect(await configsOf({ shortWaits: true })).toEqual(expected);
+});
+
+it('the config takes precedence over the option', () => {
+  const options = {
+    strict: true,
+    shortWaits: true,
+    ...overriding({ 'odradek.short.waits': 'false' }),
+  };
+  expect(propertiesOf(options)).not.toHaveProperty([DELAY]);
+});
+
+it("the option leaves a local broker's heartbeat bounds as they are", () => {
+  expect(propertiesOf({ shortWaits: true })).toMatchObject(propertiesOf({}));
 });
 
 it("a user's config takes precedence over each short wait", () => {
@@ -108,6 +118,17 @@ it.each<[string, NodeOptions, string[]]>([
 
 describe('a strict broker with short waits', () => {
   const properties = { ...SHORT_WAITS, 'odradek.strict': 'true' };
+
+  it("refuses a group's heartbeat interval below Kafka's minimum", () => {
+    const configs = [{ name: 'consumer.heartbeat.interval.ms', configOperation: 0, value: '1000' }];
+    const request = { resources: [{ resourceType: 32, resourceName: 'g', configs }] };
+    const { responses } = new SimBroker({ properties }).requestOnce(
+      'IncrementalAlterConfigs',
+      1,
+      request,
+    );
+    expect(responses[0]!.errorMessage).toContain('5000');
+  });
 
   it('reports an auto-created topic as unknown at first', () => {
     const request = { topics: [{ name: 'new' }], allowAutoTopicCreation: true };

@@ -1,8 +1,13 @@
 /** The possible causes in a failure report, with the real KafkaJS, and ordinary programs for which it has none. */
+
 import { createRequire } from 'node:module';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { KAFKA_INITIAL_DELAY_MS } from '../../src/broker/core/hints/client-events.ts';
+import { failureLines } from '../../src/broker/core/hints/hint-lines.ts';
+import { Hints } from '../../src/broker/core/hints/hints.ts';
+import { ApiKey } from '../../src/protocol/api-keys.ts';
+import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { startTestBroker, startTestCluster, type TestBroker } from '../../src/testing/index.ts';
 import { openShared, startSharedBroker } from '../../src/testing/library/shared-broker.ts';
 
@@ -42,6 +47,27 @@ it('names the error of a subscriber, although a producer with its client id has 
       'the topic did not exist yet. Create the topic first, for example with the option "topics"',
   ]);
   expect(await causesOf('failedSubscriberThenProducer', { ...STRICT, ...ORDERS })).toEqual([]);
+});
+
+it('does not take a partition without a leader for a missing topic', () => {
+  const hints = new Hints();
+  hints.add({
+    ...{
+      kind: 'error',
+      clientId: 'shop',
+      connection: '1',
+      library: 'kafkajs',
+      apiKey: ApiKey.Metadata,
+    },
+    ...{ errorCode: ErrorCode.LEADER_NOT_AVAILABLE, topic: 'orders', partition: 2, group: null },
+    ...{ message: null, isRetriedHere: true },
+  });
+  const advice = { createTopic: () => null, setConfig: () => '', awaitConsumer: () => '' };
+  expect(failureLines(hints.findings(), advice, {})).toEqual([
+    expect.stringMatching(
+      /LEADER_NOT_AVAILABLE, from Metadata for topic orders: There is no leader/,
+    ),
+  ]);
 });
 
 it("names an error with the broker's message", async () => {

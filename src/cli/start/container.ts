@@ -28,6 +28,7 @@ import type { Environment } from '../../platform/config/config-sources.ts';
 import { toUserError } from '../../start/node-config.ts';
 import { nodeProperties } from '../../start/node-properties.ts';
 import { openSecurity } from '../../start/security/security.ts';
+import { DELAY_REMOVED_CONFIG } from '../../start/short-waits.ts';
 import { splitKeyValue } from '../key-values.ts';
 import { printNote } from '../output.ts';
 import { readTopics } from './plan-start.ts';
@@ -143,7 +144,10 @@ function asInReplacedImage(environment: Environment, warns: boolean): Environmen
 async function printConfig(options: StartOptions, givenFlags: readonly string[]): Promise<void> {
   try {
     const { node: security } = await openSecurity(options);
-    process.stdout.write(propertiesText(nodeProperties({ ...options, security })));
+    const properties = nodeProperties({ ...options, security });
+    // In a file, the delay is the user's own.
+    properties.delete(DELAY_REMOVED_CONFIG);
+    process.stdout.write(propertiesText(properties));
   } catch (error) {
     throw toUserError(error, options);
   }

@@ -20,6 +20,8 @@ import { directoryKey } from '../project/project-directories.ts';
 
 const KEPT_MS = 7 * 24 * 60 * 60 * 1000;
 const FOLLOW_INTERVAL_MS = 200;
+/** Copying blocks the broker. */
+const FOLLOW_BYTES_MAX = 4 * 1024 * 1024;
 const CHUNK_BYTES = 64 * 1024;
 const LINE_FEED = 0x0a;
 
@@ -50,12 +52,13 @@ export function keepLog(path: string, directory: string): void {
 export function keepOpenLog(path: string, directory: string): void {
   const original = openSync(path, 'r');
   let copy: { readonly file: number; position: number } | null = null;
-  const follow = (): void => {
+  const follow = (bytesMax: number = FOLLOW_BYTES_MAX): void => {
     if (copy === null) return;
     try {
-      for (let chunk = readChunk(original, copy.position); chunk.length > 0; ) {
+      for (const end = copy.position + bytesMax; copy.position < end; ) {
+        const chunk = readChunk(original, copy.position);
+        if (chunk.length === 0) return;
         copy.position += writeSync(copy.file, chunk);
-        chunk = readChunk(original, copy.position);
       }
     } catch {
       // The disk is full. The next call continues.
@@ -69,7 +72,8 @@ export function keepOpenLog(path: string, directory: string): void {
     follow();
     keepLog(path, directory);
   });
-  process.once('exit', follow);
+  keepTemporaryFile(keptLogPath(directory), () => keepLog(path, directory));
+  process.once('exit', () => follow(Infinity));
 }
 
 /** Returns up to `sizeBytes` from `position` on. */

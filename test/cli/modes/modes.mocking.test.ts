@@ -221,6 +221,7 @@ describe('overrides', () => {
     ['--user a:b', 'listener.security.protocol.map=SASL_PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT'],
     ['--tls', 'listener.security.protocol.map=SSL:PLAINTEXT,CONTROLLER:PLAINTEXT'],
     ['--tls', 'listener.name.ssl.ssl.keystore.key=other'],
+    ['--short-waits', 'odradek.short.waits=false'],
     ['--tier cold', 'remote.log.storage.system.enable=false'],
     ['--tier cold', 'rsm.config.storage.root=elsewhere'],
   ])('a warning says that %s loses its effect with the override %s', async (text, override) => {

@@ -5,6 +5,7 @@
 
 import { ConfigError, type ConfigValue } from '../../../protocol/config/config-value.ts';
 import type { HostAndPort, Listener, QuorumVoter } from '../../../protocol/config/endpoints.ts';
+import { SHORT_WAITS_CONFIG } from '../../../protocol/config/strict-mode.ts';
 
 /** The part of `KafkaConfig` that the checks read: config values and the settings derived from them. */
 export type ConfigReader = {
@@ -292,7 +293,12 @@ function checkGroups(config: ConfigReader): void {
       const [min, max] = [`group.${kind}.min.${what}`, `group.${kind}.max.${what}`];
       const key = `group.${kind}.${what}`;
       requireOrder(config, min, max, max);
-      requireOrder(config, min, key, key);
+      // Short waits leave Kafka's minimum in place for the configs of groups.
+      const isShort =
+        what === 'heartbeat.interval.ms' &&
+        config.isSet(SHORT_WAITS_CONFIG) &&
+        config.boolean(SHORT_WAITS_CONFIG);
+      if (!isShort || config.isSet(min)) requireOrder(config, min, key, key);
       requireOrder(config, key, max, key);
     }
     const heartbeat = `group.${kind}.heartbeat.interval.ms`;

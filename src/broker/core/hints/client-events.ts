@@ -23,6 +23,7 @@ export type ErrorEvent = Sender & {
   readonly apiKey: number;
   readonly errorCode: ErrorCode;
   readonly topic: string | null;
+  readonly partition: number | null;
   readonly group: string | null;
   readonly message: string | null;
   /** Whether a retry would use the same connection, so that a success on another one belongs to another client. */

@@ -96,14 +96,14 @@ function lenientCallLine({ clientId, call, subject }: LenientCall, advice: Advic
 }
 
 function errorLine(error: ErrorEvent, advice: Advice): string {
-  const { clientId, apiKey, errorCode, topic, group, message } = error;
+  const { clientId, apiKey, errorCode, topic, partition, group, message } = error;
   const subjects = [topic && `topic ${formatName(topic)}`, group && `group ${formatName(group)}`];
   const about = subjects.filter(Boolean).join(' and ');
   const isMissing =
     errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION ||
     errorCode === ErrorCode.LEADER_NOT_AVAILABLE;
   const rest =
-    isMissing && apiKey === ApiKey.Metadata && topic !== null
+    isMissing && apiKey === ApiKey.Metadata && topic !== null && partition === null
       ? `the topic did not exist yet. ${sentence(createTopicText(topic, advice))}`
       : (message || errorMessageOf(errorCode) || '').replace(/\.$/, '');
   return (
@@ -131,7 +131,8 @@ function lateMemberLine(member: LateMemberEvent, advice: Advice): string {
   const { clientId, group, afterMs, config } = member;
   return (
     `${clientText(clientId)} joined the new group ${formatName(group)} ${numberText(afterMs)} ms after its first member, ` +
-    'too late for the first assignment: Apache Kafka would have waited for it. ' +
+    'too late for the first assignment: Apache Kafka would have waited for it, ' +
+    'unless the test starts it only after that assignment. ' +
     `To wait as Kafka does, ${advice.setConfig(config, String(KAFKA_INITIAL_DELAY_MS))}`
   );
 }

@@ -212,7 +212,9 @@ export class ClientWatch {
   }
 
   private onMetadata(from: WatchedConnection, apiVersion: number, request: MetadataRequest): void {
-    if (!request.allowAutoTopicCreation) return;
+    // With ZooKeeper, Apache Kafka returns LEADER_NOT_AVAILABLE instead, which KafkaJS retries.
+    if (!request.allowAutoTopicCreation || this.broker.config.boolean('odradek.strict.zookeeper'))
+      return;
     const { topicsByName } = this.broker.image;
     const names = request.topics?.flatMap(({ name }) => name ?? []);
     const missing = new Set(names?.filter((it) => !topicsByName.has(it)));

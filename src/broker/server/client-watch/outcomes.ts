@@ -50,6 +50,7 @@ export class Outcomes {
       apiKey,
       errorCode: error.errorCode,
       topic: this.topicOf(error),
+      partition: error.partition,
       group: from.group,
       message: error.message?.slice(0, MESSAGE_CHARS_MAX) ?? null,
       isRetriedHere:

@@ -109,7 +109,6 @@ export function planBroker(call: ServerCall, context: ServerContext): BrokerPlan
     ...[...settings.overrides].filter(([key]) => !QUORUM_CONFIG.test(key)),
   ]);
   if (settings.strict === true) properties.set(STRICT_CONFIG, 'true');
-  if (settings.shortWaits === true) properties.set(SHORT_WAITS_CONFIG, 'true');
   if (settings.kafkaVersion !== undefined)
     properties.set(KAFKA_VERSION_CONFIG, settings.kafkaVersion);
   return {
@@ -182,7 +181,8 @@ function imageDefaults(
     ([key, it]) => key.endsWith('sasl.enabled.mechanisms') && it.includes('SCRAM'),
   );
   const needsScram = security !== undefined || (usesScram && zookeeper !== undefined);
-  const shortWaits = parseShortWaits(container.variables.get(SHORT_WAITS_VARIABLE));
+  const shortWaits =
+    parseShortWaits(container.variables.get(SHORT_WAITS_VARIABLE)) ?? settings.shortWaits;
   return new Map([
     [STRICT_CONFIG, String(settings.strict ?? !isRedpanda)],
     ...(shortWaits === undefined ? [] : [[SHORT_WAITS_CONFIG, String(shortWaits)] as const]),

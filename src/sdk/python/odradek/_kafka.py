@@ -29,7 +29,7 @@ def start(
     ports: Sequence[int] | None = None,
     config: Config | None = None,
     strict: bool = False,
-    short_waits: bool = False,
+    short_waits: bool | None = None,
     kafka_version: str | None = None,
     schema_registry: bool = False,
     rest: bool = False,
@@ -76,8 +76,8 @@ def start(
         options.append("--port=0")
     if strict:
         options.append("--strict")
-    if short_waits:
-        options.append("--short-waits")
+    if short_waits is not None:
+        options.append("--short-waits" if short_waits else "--override=odradek.short.waits=false")
     if kafka_version is not None:
         options.append(f"--kafka-version={kafka_version}")
     by_name = topics if isinstance(topics, Mapping) else dict.fromkeys(topics, Topic())
