@@ -77,9 +77,11 @@ export const ROUTES = {
   'DELETE /testing/faults/:id': {} as Action,
   'GET /testing/requests': { field: 'items' } as List<SentRequest, RequestFilter>,
   'DELETE /testing/requests': {} as Action,
-  'GET /testing/report': { field: 'report' } as Json<{ report: string }>,
+  'GET /testing/report': { field: 'report' } as Json<
+    { report: string; hints: readonly string[] },
+    { name: string }
+  >,
 
-  'GET /testing/hints': { field: 'items' } as List<string, { name: string }>,
   'GET /testing/audit': { field: 'losses' } as Json<AuditReport, { accept: string }>,
   'DELETE /testing/audit': {} as Action,
   'POST /testing/chaos': {} as Action<never, ChaosBody>,

@@ -228,8 +228,7 @@ const FAULT_SCHEMAS: Properties = {
     },
   ),
   SentRequestList: listOf('SentRequest'),
-  Report: objectOf({ report: TEXT }),
-  Hints: objectOf({ items: { type: 'array', items: TEXT } }),
+  Report: objectOf({ report: TEXT, hints: { type: 'array', items: TEXT } }),
   ConnectState: objectOf(
     { state: TEXT, worker_id: TEXT },
     { id: WHOLE_NUMBER, trace: TEXT, version: {} },

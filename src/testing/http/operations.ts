@@ -109,14 +109,8 @@ const FAULTS = {
   'GET /testing/report': {
     id: 'getReport',
     summary: 'Get the text for a failed test: recent client requests, and pending ones',
-    returns: ref('Report'),
-  },
-  'GET /testing/hints': {
-    id: 'getHints',
-    summary:
-      "Get the report's possible causes, for the topics and groups whose name contains a text",
     query: { name: TEXT },
-    returns: ref('Hints'),
+    returns: ref('Report'),
   },
   'GET /testing/positions': {
     id: 'getPositions',

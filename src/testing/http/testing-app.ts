@@ -63,12 +63,10 @@ function addRoutes(
   acceptJsonBodies(app);
   const insight = localGroupInspector(target.running, faults.positions);
   app.get(OPEN_API_PATH, () => openApi());
-  app.get('/testing/report', () => ({
-    report: reportOf(faults.sent.listReported(), target.running(), hintLines(faults.hints)),
-  }));
-  app.get<Url>('/testing/hints', ({ query }) => ({
-    items: hintLines(faults.hints, stringParam('name', query['name'])),
-  }));
+  app.get<Url>('/testing/report', ({ query }) => {
+    const hints = hintLines(faults.hints, stringParam('name', query['name']));
+    return { report: reportOf(faults.sent.listReported(), target.running(), hints), hints };
+  });
   addPositionRoutes(app, insight);
   addFaultRoutes(app, faults);
   addAuditRoutes(app, target);

@@ -278,8 +278,8 @@ async function reportOf(api: TestingClient, ending: string): Promise<string> {
       (it) =>
         isOwn(it) && !(it.software.startsWith(`${SOFTWARE_NAME} `) && isBookkeeping(it.clientId)),
     );
-    const hints = await api.call('GET /testing/hints', { query: { name: ending } });
-    return reportText(sent, tickets.filter(isOwn), hints.items);
+    const { hints } = await api.call('GET /testing/report', { query: { name: ending } });
+    return reportText(sent, tickets.filter(isOwn), hints);
   } catch (error) {
     return `Cannot fetch the request log from the broker: ${messageOf(error)}`;
   }
