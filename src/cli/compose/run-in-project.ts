@@ -21,6 +21,7 @@ import {
   type Generation,
   hashServices,
   hasImage,
+  listConfigFiles,
   listContainers,
   listVolumes,
   type ProjectContainer,
@@ -35,7 +36,7 @@ import {
 import { planProject, type ServicePlan } from '../../containers/docker/project-plan.ts';
 import { hasGenerations, nextGeneration } from '../../containers/docker/record-generations.ts';
 import { withUsedProfiles } from '../../containers/docker/used-profiles.ts';
-import { writeGeneratedFile } from '../../containers/docker/work-directory.ts';
+import { pruneGeneratedFiles, writeGeneratedFile } from '../../containers/docker/work-directory.ts';
 import { parseShortWaits, SHORT_WAITS_VARIABLE } from '../../start/short-waits.ts';
 import { type ExitStatus, runInForeground } from '../../testing/run/foreground-command.ts';
 import { printNote } from '../output.ts';
@@ -107,6 +108,7 @@ export async function runInProject(
     generations: await generationsOf(invocation, plans),
   });
   const words = composeWords(invocation, writeGeneratedFile(directory, project.name, text));
+  await pruneGeneratedFiles(directory, listConfigFiles);
   const validity = needsValidFiles(args, project)
     ? await run([...words, 'config', '--quiet', ...(args.services ?? [])])
     : 0;

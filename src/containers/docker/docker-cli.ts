@@ -90,6 +90,11 @@ export async function listContainers(project: string): Promise<ProjectContainer[
   });
 }
 
+/** Returns the Compose files of all containers, as Docker prints them. */
+export function listConfigFiles(): Promise<string> {
+  return ask('ps', '--all', '--format', '{{.Label "com.docker.compose.project.config_files"}}');
+}
+
 export async function listVolumes(): Promise<string[]> {
   return (await ask('volume', 'ls', '--quiet')).match(/\S+/g) ?? [];
 }

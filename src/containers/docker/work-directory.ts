@@ -6,13 +6,19 @@ import {
   existsSync,
   mkdirSync,
   mkdtempSync,
+  readdirSync,
   renameSync,
   rmSync,
+  statSync,
+  utimesSync,
   writeFileSync,
 } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { cacheDirectory } from '../../platform/optional-package.ts';
+
+const GENERATED_FILE = /-[\da-f]{16}\.yaml(?:\.\d+)?$/;
+const UNUSED_MS_MAX = 30 * 24 * 3600 * 1000;
 
 export type WorkDirectory = { readonly path: string; close(): void };
 
@@ -43,6 +49,30 @@ export function writeGeneratedFile(directory: string, project: string, text: str
   writeFileSync(`${path}.${process.pid}`, text, { mode: 0o600 });
   renameSync(`${path}.${process.pid}`, path);
   return path;
+}
+
+/**
+ * Deletes the generated files that no command has written for 30 days, unless a container's label names them. `listLabels` is
+ * called only if there is such a file. A failure leaves the files to the next command.
+ */
+export async function pruneGeneratedFiles(
+  directory: string,
+  listLabels: () => Promise<string>,
+): Promise<void> {
+  const now = new Date();
+  const isOld = (name: string): boolean =>
+    statSync(join(directory, name)).mtimeMs < now.getTime() - UNUSED_MS_MAX;
+  try {
+    const old = readdirSync(directory).filter((it) => GENERATED_FILE.test(it) && isOld(it));
+    const labels = old.length === 0 ? '' : await listLabels();
+    // Another command may have written one of them in the meantime.
+    for (const name of old.filter(isOld)) {
+      if (labels.includes(name)) utimesSync(join(directory, name), now, now);
+      else rmSync(join(directory, name));
+    }
+  } catch {
+    // The user's command does not depend on it.
+  }
 }
 
 function isSnap({ PATH = '' }: NodeJS.ProcessEnv): boolean {
