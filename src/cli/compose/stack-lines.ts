@@ -16,25 +16,34 @@ const SERVICES = [
   ['connect', 'Connect, built-in connectors'],
 ] as const;
 
-export function stackLines(
-  stack: ComposeStack,
+/** Returns the command that starts the user's choice of files in Docker. */
+export function upCommand(
   { files, envFiles = [], profiles }: ProjectChoice,
-  { sharedNetworks }: ComposeProject,
-): string[] {
-  const rows = stack.services.flatMap((it) => rowsOf(it, stack).map((row) => [it.name, ...row]));
-  const lines = tableText(['SERVICE', 'RUNS AS', 'ADDRESS'], rows).split('\n');
-  const others = stack.services.filter(({ role }) => role === 'other');
+  program: 'docker' | 'odradek',
+  ...words: string[]
+): string {
   const options = [
     ...files.flatMap((it) => ['-f', it]),
     ...envFiles.flatMap((it) => ['--env-file', it]),
     ...profiles.flatMap((it) => ['--profile', it]),
   ];
-  const command = (program: string, ...words: string[]): string =>
-    [program, 'compose', ...[...options, 'up', ...words].map(shellWord)].join(' ');
+  return [program, 'compose', ...[...options, 'up', ...words].map(shellWord)].join(' ');
+}
+
+export function stackLines(
+  stack: ComposeStack,
+  choice: ProjectChoice,
+  { sharedNetworks }: ComposeProject,
+): string[] {
+  const rows = stack.services.flatMap((it) => rowsOf(it, stack).map((row) => [it.name, ...row]));
+  const lines = tableText(['SERVICE', 'RUNS AS', 'ADDRESS'], rows).split('\n');
+  const others = stack.services.filter(({ role }) => role === 'other');
   const users = others.filter((it) => it.refersToKafka).map(({ name }) => name);
   const rest = others.filter((it) => !it.refersToKafka).map(({ name }) => name);
   if (rest.length > 0)
-    lines.push(`Start the other services with: ${command('docker', '--no-deps', ...rest)}`);
+    lines.push(
+      `Start the other services with: ${upCommand(choice, 'docker', '--no-deps', ...rest)}`,
+    );
   const workers = [...stack.running].filter(([, it]) => it.container.image.kind === 'connect');
   const limits = [
     ...(users.length > 0
@@ -50,7 +59,7 @@ export function stackLines(
   if (limits.length > 0)
     lines.push(
       ...limits,
-      `To run the whole project in Docker instead, with Odradek in Kafka's place: ${command('odradek')}`,
+      `To run the whole project in Docker instead, with Odradek in Kafka's place: ${upCommand(choice, 'odradek')}`,
     );
   return lines;
 }

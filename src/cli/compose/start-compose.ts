@@ -28,7 +28,7 @@ import type { Announcer } from '../start/announce.ts';
 import { dataDirWarnings, findMemoryOption, overridesOf } from '../start/broker-options.ts';
 import { projectChoiceOf } from '../start/compose-options.ts';
 import { stopOnSignals, stopWithOwner } from '../start/shutdown.ts';
-import { stackLines } from './stack-lines.ts';
+import { stackLines, upCommand } from './stack-lines.ts';
 
 /** Resolves when the stack is ready. */
 export async function startCompose(options: OptionValues, announce: Announcer): Promise<void> {
@@ -55,6 +55,7 @@ export async function startCompose(options: OptionValues, announce: Announcer): 
     shortWaits: options['shortWaits'],
     tools: TOOL_SYNTAX,
     skipped: options['composeSkip'] ?? [],
+    dockerCommand: upCommand(choice, 'odradek'),
     ...storageOf(options, project),
     overrides,
     defaults: new Map(

@@ -27,6 +27,8 @@ export type ComposeSettings = StackSettings & {
   readonly skipped: readonly string[];
   /** Where the stamps of set-up scripts are written. Default: `dataDir`. */
   readonly stampDir?: string | undefined;
+  /** The command that runs the same project in Docker, for advice. */
+  readonly dockerCommand?: string;
   /** The warnings about the options. */
   readonly warnings?: readonly string[];
   readonly logger: BrokerLogger;
@@ -134,6 +136,10 @@ export class ComposeStack {
     return this.closing;
   }
 
+  private get dockerCommand(): string {
+    return this.settings.dockerCommand ?? 'odradek compose up';
+  }
+
   private get servers(): RunningService[] {
     return [...this.running.values()].filter((it) => it.isServer);
   }
@@ -170,6 +176,7 @@ export class ComposeStack {
       stack: this.stack,
       setUps: this.setUps,
       sharedFiles: this.sharedFiles,
+      dockerCommand: this.dockerCommand,
       gate: (client) => this.untilUsable(running, client),
       warn: (text) => this.warn(name, text),
       onLog: (record) => {
@@ -287,7 +294,7 @@ export class ComposeStack {
     const { where, name } = this.servers.map((it) => it.service).find(isBroker)!;
     throw new UserError(
       `${where}: the broker ${name} publishes no port of a Kafka listener, so no client on the host can reach it. ` +
-        'For clients in containers, use odradek compose up',
+        `For clients in containers, use ${this.dockerCommand}`,
     );
   }
 

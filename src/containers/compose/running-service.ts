@@ -16,13 +16,14 @@ import type { ScriptTopics } from './script-topics.ts';
 import { CREATES, type Gate, ScriptWatch } from './script-watch.ts';
 
 const SHOWN_LINES_MAX = 10;
-const RUN_IN_DOCKER = 'To run its scripts in a real shell, in Docker, use `odradek compose up`';
+const RUN_IN_DOCKER = 'To run its scripts in a real shell, in Docker, use';
 
 type ServiceSettings = {
   readonly stack: Stack;
   /** Null if the data is in memory. */
   readonly setUps: CompletedSetUps | null;
   readonly sharedFiles: SharedFiles;
+  readonly dockerCommand: string;
   readonly gate: Gate;
   readonly warn: (text: string) => void;
   /** Takes a record of the server's log, as JSON. */
@@ -116,7 +117,8 @@ export class RunningService {
       settings.warn(
         watch.makesCertificates
           ? 'its certificates exist only in memory, so clients on the host cannot read them: create them with Docker'
-          : 'its changes to a bind mount stay in memory, and do not reach the host: use odradek compose up to make them there',
+          : `its changes to a bind mount stay in memory, and do not reach the host: ` +
+              `use ${settings.dockerCommand} to make them there`,
       );
     if (watch.hasRunClient) settings.setUps?.updateTopics();
     // Certificates are lost at a stop, so the container that makes them must run at each start.
@@ -178,7 +180,7 @@ export class RunningService {
         reason +
           output +
           this.missingSources(reason) +
-          (needsShell ? `\n${RUN_IN_DOCKER}` : '') +
+          (needsShell ? `\n${RUN_IN_DOCKER} \`${this.settings.dockerCommand}\`` : '') +
           (isOldData ? '\nTo start from empty data, add --fresh' : ''),
       );
     }

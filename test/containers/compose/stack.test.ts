@@ -528,6 +528,12 @@ it.each([
   [{ profiles: ['events'] }, [], 'add --compose-profile events'],
   [{ build: '.' }, [], 'the broker kafka is built from a Dockerfile'],
   [{ ports: [] }, [], 'publishes no port'],
+  [{ ports: [] }, ['compose.yaml'], 'use odradek compose -f compose.yaml up'],
+  [
+    { command: ['route -n; /etc/confluent/docker/run'], entrypoint: ['bash', '-ec'] },
+    ['compose.yaml', '--compose-profile', 'tools'],
+    'use `odradek compose -f compose.yaml --profile tools up`',
+  ],
 ])(
   'start --compose refuses a broker with %j and the options %j',
   async (change, options, reason) => {
