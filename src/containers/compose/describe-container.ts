@@ -6,13 +6,14 @@ import {
   otherImage,
   workingDirectoryOf,
 } from '../image/images.ts';
+import { asksForPort } from '../image/wurstmeister-variables.ts';
 import type { ContainerDescription } from '../stack/container.ts';
 import type { PlannedService } from './roles.ts';
 import { peerListsOf } from './script-text.ts';
 import { imageOf } from './service-image.ts';
 
 export function describeContainer(service: PlannedService): ContainerDescription {
-  const { name, role, environment, entrypoint, command, networkMode } = service;
+  const { name, role, entrypoint, command, networkMode } = service;
   const image = imageOf(service) ?? findUtilityImage(service.image) ?? otherImage(service.image);
   const isServer = role === 'server';
   const words = entrypoint === null ? withImageProgram(image, command ?? []) : (command ?? []);
@@ -21,7 +22,7 @@ export function describeContainer(service: PlannedService): ContainerDescription
     label: name,
     image,
     hostName: service.hostName || (networkMode === 'host' ? 'localhost' : name),
-    variables: environment,
+    variables: withPublishedPort(service, image),
     entryPoint: entrypoint ?? undefined,
     command: words,
     peerLists: isServer && image.kind === 'kafka' ? peerListsOf(service) : [],
@@ -34,6 +35,22 @@ export function describeContainer(service: PlannedService): ContainerDescription
         : /^(?:service|container):(.+)/.exec(networkMode)?.[1],
     ports: new Map(isServer || image.program === 'socat' ? portsOf(service, image) : []),
   };
+}
+
+/** Adds the port that wurstmeister/kafka would get from the Docker socket. */
+function withPublishedPort(
+  { environment, mounts, ports }: PlannedService,
+  { vendor }: Image,
+): ReadonlyMap<string, string> {
+  const own = Number(environment.get('KAFKA_PORT') || 9092);
+  const published = ports.find(({ target }) => target === own)?.published;
+  const asks =
+    vendor === 'wurstmeister' &&
+    mounts.has('/var/run/docker.sock') &&
+    asksForPort(Object.fromEntries(environment));
+  return asks && published
+    ? new Map([...environment, ['KAFKA_ADVERTISED_PORT', String(published)]])
+    : environment;
 }
 
 /** Adds the words that an image's own entry point would add. */

@@ -118,16 +118,20 @@ export function keepStoredId(
   }
 }
 
-/** Warns where wurstmeister/kafka would have asked the Docker socket for the published port. */
-export function warnOfGuessedPort(given: Environment, translated: Environment, warn: Warn): void {
+/** Returns whether wurstmeister/kafka would ask a mounted Docker socket for the published port. */
+export function asksForPort(given: Environment): boolean {
   const names = [
     'KAFKA_ADVERTISED_PORT',
     'PORT_COMMAND',
     'KAFKA_LISTENERS',
     'KAFKA_ADVERTISED_LISTENERS',
   ];
+  return !names.some((name) => given[name]);
+}
+
+export function warnOfGuessedPort(given: Environment, translated: Environment, warn: Warn): void {
   const advertised = translated['KAFKA_ADVERTISED_LISTENERS'];
-  if (advertised === undefined || names.some((name) => given[name])) return;
+  if (advertised === undefined || !asksForPort(given)) return;
   warn(
     `the Docker socket is not used, so the broker advertises ${advertised}. ` +
       'If the published port differs, set KAFKA_ADVERTISED_PORT',

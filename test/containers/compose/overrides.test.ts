@@ -197,6 +197,13 @@ it.each([
   },
 );
 
+it('wurstmeister/kafka with the Docker socket advertises its published port', async () => {
+  const queue = wurstmeister({ KAFKA_ADVERTISED_HOST_NAME: 'localhost' });
+  const { warnings } = await stackOf({ queue }).start();
+  expect(warnings).toEqual([]);
+  expect(await produce()).toBe('0');
+});
+
 it('an override does not spare HOSTNAME_COMMAND if another config needs its output', async () => {
   const services = { queue: wurstmeister({ KAFKA_BROKER_RACK: '_{HOSTNAME_COMMAND}' }) };
   await expect(stackOf(services, { 'advertised.listeners': ON_HOST }).start()).rejects.toThrow(
