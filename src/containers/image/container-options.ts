@@ -265,8 +265,10 @@ function warnOfTraps(
   files: ContainerFiles,
   warn: Warn,
 ): void {
-  // `odradek compose` reports such a file itself, or mounts it where it is read.
-  for (const directory of files.forcedLogDir === undefined ? UNREAD_CONFIGS : []) {
+  // `odradek compose` mounts Bitnami's file a second time, where it is read.
+  const isMountedTwice =
+    files.forcedLogDir !== undefined && files.list(MOUNTED_CONFIGS).includes('server.properties');
+  for (const directory of isMountedTwice ? [] : UNREAD_CONFIGS) {
     if (!files.list(directory).includes('server.properties')) continue;
     warn(`${directory}/server.properties is not read: mount it in ${MOUNTED_CONFIGS}`);
   }

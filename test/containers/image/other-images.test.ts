@@ -64,6 +64,14 @@ describe('Bitnami', () => {
     const files = { '/bitnami/kafka/config/server.properties': '' };
     expect(translate({}, files).warnings).toContain('server.properties is not read');
   });
+
+  it('under odradek compose, it causes the warning unless it is also mounted where it is read', () => {
+    const files = { '/bitnami/kafka/config/server.properties': '' };
+    const warningsWith = (others: Variables) =>
+      translate({}, { ...files, ...others }, { forcedLogDir: '/var/lib/odradek/data' }).warnings;
+    expect(warningsWith({})).toContain('server.properties is not read');
+    expect(warningsWith({ '/mnt/shared/config/server.properties': '' })).toBe('');
+  });
 });
 
 it.each(['kafka.security.authorizer.AclAuthorizer', 'kafka.security.auth.SimpleAclAuthorizer'])(
