@@ -56,8 +56,10 @@ export function overrideFileText(
           }
         : replacedFields(plan, plan.replacement, view, settings);
     // Compose would build a declared image under the name of Odradek's.
-    const reset = plan.replacement && plan.declaredImage ? '{"build": !reset null,' : '{';
-    const text = `${JSON.stringify(plan.name)}: ${reset}${JSON.stringify(fields).slice(1)}`;
+    const built = plan.replacement && plan.declaredImage ? ['build'] : [];
+    const removed = [...built, ...(plan.replacement?.removed ?? [])];
+    const reset = removed.map((it) => `"${it}": !reset null,`).join('');
+    const text = `${JSON.stringify(plan.name)}: {${reset}${JSON.stringify(fields).slice(1)}`;
     return Object.keys(fields).length === 0 ? [] : [text.split('$').join('$$')];
   });
   // Compose never deletes an external volume.

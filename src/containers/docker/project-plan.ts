@@ -16,6 +16,7 @@ import {
   innerAddresses,
   isIndispensable,
   quorumVariables,
+  sharesMetadata,
   withDependencies,
 } from './clusters.ts';
 import { type KafkaPart, mentionsInFiles, names, partOf } from './kafka-parts.ts';
@@ -145,9 +146,14 @@ class StackPlan {
   private addQuorum(broker: PlannedService, cluster: Cluster): void {
     this.addVariables(broker, quorumVariables(broker, cluster, this.all));
     const outcome = this.outcomes.get(broker);
-    if (typeof outcome !== 'object' || !isIndispensable(broker, cluster, this.all)) return;
-    const title = `${outcome.title}; a controller without which the other brokers cannot fail over`;
-    this.outcomes.set(broker, { ...outcome, title });
+    if (typeof outcome !== 'object' || !sharesMetadata(broker, cluster)) return;
+    const notes = [
+      isIndispensable(broker, cluster, this.all) &&
+        'a controller without which the other brokers cannot fail over',
+      outcome.data.lostAt && 'keeps its records where Kafka would lose them',
+    ];
+    const title = [outcome.title, ...notes].filter(Boolean).join('; ');
+    this.outcomes.set(broker, { ...outcome, title, data: { ...outcome.data, lostAt: undefined } });
   }
 
   private settleClient(client: PlannedService): void {

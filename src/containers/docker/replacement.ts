@@ -35,6 +35,8 @@ export type Replacement = {
   readonly variables: Readonly<Record<string, string>>;
   /** The other fields of the service that differ, in Compose's terms. */
   readonly fields: Readonly<Record<string, unknown>>;
+  /** The fields of the service that are removed. */
+  readonly removed?: Words;
 };
 
 const TITLES: Readonly<Record<KafkaPart, string>> = {
@@ -95,10 +97,12 @@ function replace(
   const service = { ...given, mounts };
   const { words, fields } = commandFor(service, image);
   const check = new ProgramCheck(service, contents);
+  const { stopHooks = [] } = service;
   const missing = [
     words,
     ...service.hooks,
-    ...(service.otherHooks ?? []),
+    ...(service.startHooks ?? []),
+    ...(part === 'broker' ? [] : stopHooks),
     ...variableCommands(service),
   ]
     .map((it) => check.findMissing(it))
@@ -110,16 +114,22 @@ function replace(
   const createsTopics = /--create|topic create/.test(service.healthCheck.join(' '));
   if (unchecked !== undefined && (part === 'set-up' || createsTopics))
     return `its health check runs ${unchecked}, which Odradek's image cannot run`;
+  // Earlier releases replaced such a broker, and its own image would take its records away.
+  const missingAtStop = stopHooks
+    .map((it) => new ProgramCheck(service, contents).findMissing(it))
+    .find((it) => it !== undefined);
   const variables = part === 'broker' ? brokerVariables(service, image) : {};
   const release = variables['KAFKA_ODRADEK_KAFKA_VERSION'];
   const notes = [
     release && `as Kafka ${release}`,
     unchecked && `with its own health check in place of ${unchecked}`,
+    missingAtStop && `without pre_stop, which runs ${missingAtStop}`,
   ];
   return {
     title: [TITLES[part], ...notes].filter(Boolean).join(', '),
     data,
     variables,
+    removed: missingAtStop ? ['pre_stop'] : [],
     fields: {
       ...fields,
       ...identityFields(service, image),

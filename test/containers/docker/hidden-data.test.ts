@@ -166,14 +166,17 @@ it.each<[string[], object, string[]]>([
   },
 );
 
-it.each(['pre_start', 'pre_stop'])(
-  'keeps a broker whose hook %s runs a missing program',
-  (hook) => {
-    const outcomeWith = (fields: object) =>
-      plan({ kafka: { ...CONFLUENT, [hook]: [fields] } }).outcomes['kafka'];
-    expect(outcomeWith({ command: 'jcmd 1' })).toBe(
-      "kept: it runs jcmd, which Odradek's image cannot run",
-    );
-    expect(outcomeWith({ command: 'sleep 1' })).toMatch(/^broker/);
-  },
-);
+it('keeps a broker whose hook pre_start runs a missing program', () => {
+  const outcomeWith = (command: string) =>
+    plan({ kafka: { ...CONFLUENT, pre_start: [{ command }] } }).outcomes['kafka'];
+  expect(outcomeWith('jcmd 1')).toBe("kept: it runs jcmd, which Odradek's image cannot run");
+  expect(outcomeWith('sleep 1')).toMatch(/^broker/);
+});
+
+it('replaces a broker whose hook pre_stop runs a missing program, and drops the hook', () => {
+  const planWith = (command: string) => plan({ kafka: { ...CONFLUENT, pre_stop: [{ command }] } });
+  const [missing, present] = [planWith('jcmd 1'), planWith('sleep 1')];
+  expect(missing.outcomes['kafka']).toMatch(/^broker.*without pre_stop, which runs jcmd$/);
+  expect(missing.merged('kafka').stopHooks).toBeUndefined();
+  expect(present.merged('kafka').stopHooks).toEqual([['sleep', '1']]);
+});

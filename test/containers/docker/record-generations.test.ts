@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { parseComposeArguments } from '../../../src/containers/docker/compose-arguments.ts';
 import type { ProjectContainer } from '../../../src/containers/docker/docker-cli.ts';
 import { nextGeneration } from '../../../src/containers/docker/record-generations.ts';
-import { plan } from './planned-project.ts';
+import { broker, plan, ZOOKEEPER } from './planned-project.ts';
 
 const DATA = '/var/lib/kafka/data';
 const APACHE = { image: 'apache/kafka:4.0.0' };
@@ -51,6 +51,23 @@ it('says that it keeps the records that a script may delete', () => {
   const table = plan({ kafka, wipe }).notes('up');
   expect(table).toContain(`keeps its records even if its script deletes ${DATA}`);
   expect(table).toMatch(/^wipe .*its script does not delete Odradek's records/m);
+});
+
+it('keeps the records if a later definition mounts a volume in place of a tmpfs', () => {
+  const base = { ...CONFLUENT, volumes: [{ type: 'tmpfs', target: DATA }] };
+  const files = { 'base.yaml': JSON.stringify({ services: { base } }) };
+  const kafka = { extends: { file: 'base.yaml', service: 'base' }, volumes: [`data:${DATA}`] };
+  expect(plan({ kafka }, files).plans[0]!.replacement).toMatchObject({
+    data: { lostAt: undefined, survivesDown: true },
+  });
+});
+
+it("keeps the records of brokers that shared a ZooKeeper, whose metadata the others' records need", () => {
+  const services = { zookeeper: ZOOKEEPER, a: broker('a', {}, { tmpfs: [DATA] }) };
+  expect(plan(services).merged('a').environment.get('ODRADEK_DATA_VOLATILE')).toBe('true');
+  const cluster = plan({ ...services, b: broker('b') });
+  expect(cluster.merged('a').environment.has('ODRADEK_DATA_VOLATILE')).toBe(false);
+  expect(cluster.notes('up').match(/^\w+(?= .*keeps its records)/gm)).toEqual(['a']);
 });
 
 const OURS: ProjectContainer = {

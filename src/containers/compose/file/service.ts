@@ -37,8 +37,10 @@ export type ComposeService = {
   readonly command: readonly string[] | null;
   /** The commands of `post_start`. */
   readonly hooks: readonly (readonly string[])[];
-  /** The commands of `pre_start` and `pre_stop` that run in the service's own image. */
-  readonly otherHooks?: readonly (readonly string[])[];
+  /** The commands of `pre_start` that run in the service's own image. */
+  readonly startHooks?: readonly (readonly string[])[];
+  /** The commands of `pre_stop`. */
+  readonly stopHooks?: readonly (readonly string[])[];
   /** The `test` of `healthcheck`, as a command. It is empty if there is none. */
   readonly healthCheck: readonly string[];
   readonly workingDir: string;
@@ -99,8 +101,14 @@ export function readService(name: string, definitions: Values, roots: Values): C
   const ports = new Map(list('ports', portsOf).map((it) => [`${it.published}:${it.target}`, it]));
   const replicas =
     field('scale', lastText) || field('deploy', (it) => lastText(valuesOf(it, 'replicas')));
-  const otherHooks = ['pre_start', 'pre_stop'].flatMap((key) =>
-    list(key, (it) => (it.get('image') ? [] : [wordsOf(it.get('command')) ?? []])),
+  const hooksOf = (key: string): string[][] =>
+    list(key, (it) => (it.get('image') ? [] : [wordsOf(it.get('command')) ?? []]));
+  const [startHooks, stopHooks] = [hooksOf('pre_start'), hooksOf('pre_stop')];
+  // A later mount at the same target takes the place of an earlier one.
+  const isTmpfs = new Map(
+    list('volumes', (it): [string, boolean][] => [
+      [volumeOf(it)[0], it.isMapping && it.get('type')?.text() === 'tmpfs'],
+    ]),
   );
   return {
     name,
@@ -118,7 +126,8 @@ export function readService(name: string, definitions: Values, roots: Values): C
     entrypoint: field('entrypoint', (it) => wordsOf(it.at(-1))),
     command: field('command', (it) => wordsOf(it.at(-1))),
     hooks: list('post_start', (it) => [wordsOf(it.require('command')) ?? []]),
-    ...(otherHooks.length > 0 && { otherHooks }),
+    ...(startHooks.length > 0 && { startHooks }),
+    ...(stopHooks.length > 0 && { stopHooks }),
     healthCheck: field('healthcheck', (it) => checkOf(valuesOf(it, 'test').at(-1))),
     workingDir: field('working_dir', lastText),
     user: field('user', lastText),
@@ -131,9 +140,7 @@ export function readService(name: string, definitions: Values, roots: Values): C
     writtenTargets: new Map(list('volumes', writtenTargetOf)),
     tmpfs: [
       ...list('tmpfs', (it) => [posix.resolve('/', it.text().split(':')[0]!)]),
-      ...list('volumes', (it) =>
-        it.isMapping && it.get('type')?.text() === 'tmpfs' ? [volumeOf(it)[0]] : [],
-      ),
+      ...[...isTmpfs.keys()].filter((it) => isTmpfs.get(it)),
     ],
     volumesFrom: list('volumes_from', (it) => [it.text().replace(/:r[ow]$/, '')]),
     dependsOn: field('depends_on', namesOf),
