@@ -25,6 +25,7 @@ export type ConfigReader = {
   readonly logRetentionMs: number;
   readonly logRollMs: number;
   readonly logRollJitterMs: number;
+  isSet(name: string): boolean;
   int(name: string): number;
   long(name: string): number;
   string(name: string): string;
@@ -295,9 +296,7 @@ function checkGroups(config: ConfigReader): void {
       requireOrder(config, min, max, max);
       // Short waits leave Kafka's minimum in place for the configs of groups.
       const isShort =
-        what === 'heartbeat.interval.ms' &&
-        config.isSet(SHORT_WAITS_CONFIG) &&
-        config.boolean(SHORT_WAITS_CONFIG);
+        what === 'heartbeat.interval.ms' && config.findValue(SHORT_WAITS_CONFIG) === true;
       if (!isShort || config.isSet(min)) requireOrder(config, min, key, key);
       requireOrder(config, key, max, key);
     }
