@@ -17,14 +17,14 @@ def confluent_clients(settings):
 
 
 def counter():
-    """A test that sends one record, and polls until the topic is quiet. The correction remembers offsets."""
+    """A test that sends one record, and polls until the topic is quiet. The correction remembers values, because a retry has a new offset."""
     producer, consumer = confluent_clients({})
     producer.produce("orders", b"10")
     producer.flush()
     charged = []
     while message := consumer.poll(0.7 if charged else 10):
-        if not message.error() and (IS_BUGGY or message.offset() not in charged):
-            charged.append(message.offset())
+        if not message.error() and (IS_BUGGY or message.value() not in charged):
+            charged.append(message.value())
     consumer.close()
     assert len(charged) == 1
 
