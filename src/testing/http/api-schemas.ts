@@ -109,7 +109,10 @@ const FAULT_SCHEMAS: Properties = {
   ),
   UsualTraffic: objectOf({
     usual: arrayOf(
-      objectOf({ name: TEXT, recordCount: WHOLE_NUMBER, isOutput: FLAG, isOneToOne: FLAG }),
+      objectOf(
+        { name: TEXT, recordCount: WHOLE_NUMBER, isOutput: FLAG, isOneToOne: FLAG },
+        { isInDoubt: FLAG },
+      ),
     ),
   }),
   Traffic: objectOf({

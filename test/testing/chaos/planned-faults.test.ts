@@ -134,30 +134,36 @@ it.each([
   },
 );
 
-it('the audit finds a dropped write although another group has read other records', async () => {
-  const { api, bootstrapServers, send, subscribe, read, commit } = await start(
-    { type: 'refuse', count: 6 },
-    'bills shop',
-  );
-  const usual = [{ name: 'bills shop', recordCount: 1, isOutput: false, isOneToOne: false }];
-  await api.call('POST /testing/chaos/traffic', { body: { usual } });
-  const client = new Client({ bootstrapServers, clientId: 'shop' });
-  onTestFinished(() => client.close());
-  const mailer = new Consumer(client, { groupId: 'mailer', offsetReset: 'earliest' });
-  onTestFinished(() => mailer.close());
-  await send('mails');
-  await send('orders');
-  mailer.subscribe(['mails']);
-  await waitUntil(async () => (await mailer.poll(50)).length > 0, 'the mail');
-  await mailer.commit([{ topic: 'mails', partition: 0, offset: 1 }]);
-  subscribe();
-  await read(1);
-  await expect(send('bills')).rejects.toThrow();
-  await commit(1);
-  expect((await api.call('GET /testing/audit')).risks).toMatchObject([
-    { kind: 'sendErrorIgnored', group: 'billing' },
-  ]);
-});
+it.each([
+  [true, [{ kind: 'sendErrorIgnored', group: 'billing' }]],
+  [false, []],
+])(
+  'the audit blames a write after the reads of two groups if a check tests that: %s',
+  async (isInDoubt, risks) => {
+    const { api, bootstrapServers, send, subscribe, read, commit } = await start(
+      { type: 'refuse', count: 6 },
+      'bills shop',
+    );
+    const usual = [
+      { name: 'bills shop', recordCount: 1, isOutput: false, isOneToOne: false, isInDoubt },
+    ];
+    await api.call('POST /testing/chaos/traffic', { body: { usual } });
+    const client = new Client({ bootstrapServers, clientId: 'shop' });
+    onTestFinished(() => client.close());
+    const mailer = new Consumer(client, { groupId: 'mailer', offsetReset: 'earliest' });
+    onTestFinished(() => mailer.close());
+    await send('mails');
+    await send('orders');
+    mailer.subscribe(['mails']);
+    await waitUntil(async () => (await mailer.poll(50)).length > 0, 'the mail');
+    await mailer.commit([{ topic: 'mails', partition: 0, offset: 1 }]);
+    subscribe();
+    await read(1);
+    await expect(send('bills')).rejects.toThrow();
+    await commit(1);
+    expect((await api.call('GET /testing/audit')).risks).toMatchObject(risks);
+  },
+);
 
 it('a write that follows no read is refused once, and its retry is noticed', async () => {
   const { send, faults } = await start({ type: 'refuse', count: 1, isSource: true }, 'rows shop');
@@ -226,7 +232,8 @@ it('after a failed fetch, a member is stalled while it keeps running without a c
   };
   const closed = await startReader();
   await closed.consumer.close();
-  const { faults, commit } = await startReader();
+  const { api, faults, commit } = await startReader();
+  expect((await api.call('GET /testing/audit')).fetchedRecords).toBe(1);
   expect(await faults()).toMatchObject([{ text: expect.stringContaining('KAFKA_STORAGE_ERROR') }]);
   await until('a stall', 60_000, async () => (await faults())[0]!.isStalled);
   expect((await closed.faults()).map((it) => it.isStalled)).toEqual([undefined]);

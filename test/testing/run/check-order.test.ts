@@ -100,6 +100,34 @@ it('a run that the cap ends covers nothing, and its unfinished retries are no fi
   expect(await judge(hangs, { writers, kinds: ['slowAck'] })).toMatchObject({ status: 0 });
 });
 
+const AFTER_MANY = { ...OUTPUT, inputs: SIXTEEN.map(({ group }) => `orders ${group}`) };
+const MANY_GROUPS = { writers: [FEEDER, AFTER_MANY], readers: SIXTEEN, kinds: ['failWrite'] };
+
+it.each<[string, Result, number, string]>([
+  ['ends by itself', { ...fails, writers: [FEEDER] }, 1, 'RISK sendErrorIgnored'],
+  ['reaches the cap first', { hangs: true, writers: [FEEDER] }, 0, 'NOT TESTED: covered 0 of'],
+  ['reaches the cap after the write', { hangs: true }, 0, "a test's own input"],
+])('judges a dropped write if the run without its input %s', async (_, starved, status, text) => {
+  const dropped = { risk: 'sendErrorIgnored', topic: 'bills', fault: { topic: 'bills' } };
+  const script: Script = (it) => (it.kind === 'failWrite' ? dropped : starved);
+  expect(await judge(script, MANY_GROUPS)).toMatchObject({
+    status,
+    text: expect.stringContaining(text),
+  });
+});
+
+it.each([
+  ['a check', {}, true],
+  ['a check with a worker', { worker: 'w' }, undefined],
+  ['a seed', { seed: 1, runCount: 1 }, undefined],
+])(
+  'lets the audit guess at a write after several groups only if it tests that: %s',
+  async (...row) => {
+    const { plans } = await judge(never, { ...MANY_GROUPS, ...row[1] });
+    expect(plans[0]!.usual![0]![1]!.isInDoubt).toBe(row[2]);
+  },
+);
+
 const BEHIND = { readers: [{ ...BILLING, committedCount: 0, isCaughtUp: false }] };
 const STALLS = { ...fails, ...BEHIND, fault: { isStalled: true } };
 const NEVER_REJOINS = { ...STALLS, fault: { isStalled: true, isIncomplete: true } };
@@ -141,6 +169,8 @@ it.each<[string, Script, Record<string, unknown>, number, string]>([
   ['a group that stalls because it may skip records', (it) => isRepeat(it) && { ...NEVER_REJOINS, accepted: [RESET] }, {}, 0, 'before the fault was complete'],
   ["a test's own consumer that stalls", stallsSecond, READS_BILLS, 0, 'NOTE consumerStuck'],
   ['a group that ends one record behind', never, { readers: [ONE_BEHIND] }, 0, 'NOTE commitBehind: the commits of group billing stay one record behind'],
+  ['that group, with --fail-on risk', never, { readers: [ONE_BEHIND], failOn: ['risk'] }, 0, 'NOTE commitBehind'],
+  ['that group, with --fail-on commitBehind', never, { readers: [ONE_BEHIND], failOn: ['commitBehind'] }, 1, 'RISK commitBehind'],
   ['that group, if the audit has proved it', never, { readers: [ONE_BEHIND], risk: 'commitBehind' }, 1, 'RISK commitBehind'],
 ])('the verdict for %s', async (_, script, options, status, text) => {
   expect(await judge(script, options)).toMatchObject({ status, text: expect.stringContaining(text) });

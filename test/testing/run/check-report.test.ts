@@ -176,6 +176,11 @@ describe('a check without a finding', () => {
     expect(placesOf(json, words)).toBe(place);
   });
 
+  it('says in the text that a reader outside the groups has had no fault', async () => {
+    const { text } = await check(never, { ungroupedTopics: ['schemas'] }, {});
+    expect(text).toContain('never tried, for the reader of schemas: ');
+  });
+
   it('names no gap that the runs have closed', async () => {
     const { json } = await check(never, {}, { worker: 'w', ...JSON_ONLY });
     for (const words of [

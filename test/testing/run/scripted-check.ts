@@ -52,6 +52,8 @@ export type Result = {
   durationMs?: number;
   fetchedRecords?: number;
   risk?: string;
+  /** The topic of that risk. */
+  topic?: string;
   /** The findings of the audit that `--accept` names. */
   accepted?: object[];
   unknownFates?: string[];
@@ -110,6 +112,7 @@ export async function judge(
       durationMs = 1,
       fetchedRecords = 1,
       risk,
+      topic,
       accepted = [],
       unknownFates = [],
       fault,
@@ -120,7 +123,7 @@ export async function judge(
     if (spendsBudget) search.budgetMs = -1;
     const faults = faultsOf(chaos, fault, streamCount);
     const risks = risk
-      ? [{ kind: risk, severity: 'risk', sentence: 'seen', group: 'billing' }]
+      ? [{ kind: risk, severity: 'risk', sentence: 'seen', group: 'billing', topic }]
       : [];
     const audit = { ...EMPTY_AUDIT, fetchedRecords, risks, accepted, gaps: [] };
     return {

@@ -34,6 +34,7 @@ type Gap = Pick<NeverTried, 'id' | 'advice'> & {
 const LISTED: readonly string[] = [
   'noCommit',
   'readsOutput',
+  'noGroup',
   'restart',
   'budget',
   'inputRetry',

@@ -1,5 +1,6 @@
 /** Collects the findings of all runs of a check, including the inconclusive ones, each with whether it fails the job. */
 
+import type { FindingOptions } from '../../verdict/findings/acceptance.ts';
 import type { AuditFinding } from '../../verdict/findings/report-types.ts';
 import { yesIf } from '../../verdict/judge/facts.ts';
 import { optionFor, surveyFinding } from '../../verdict/judge/survey.ts';
@@ -29,16 +30,24 @@ export class CheckFindings {
       const { verdict } = judge(surveyFinding(this.runs, trial, it));
       if (verdict !== 'pass') this.add(trial, it, verdict);
     }
-    if (inject === null && !audit.risks.some(({ kind }) => kind === 'commitBehind'))
-      for (const it of oneBehindFindings(baseline))
-        this.add(trial, it, judge({ subject: 'oneBehind' }).verdict);
+    if (inject !== null || audit.risks.some(({ kind }) => kind === 'commitBehind')) return;
+    // A correct program can leave this sign by chance, so `--fail-on risk` does not include it.
+    const { accept, failOn } = this.runs.options;
+    const options = { accept, failOn: failOn.filter((it) => it !== 'risk') };
+    for (const it of oneBehindFindings(baseline))
+      this.add(trial, it, judge({ subject: 'oneBehind' }).verdict, options);
   }
 
   /** Adds a finding with the verdict that it has without any option. */
-  add(trial: Trial, finding: AuditFinding, own: Verdict): void {
+  add(
+    trial: Trial,
+    finding: AuditFinding,
+    own: Verdict,
+    options: FindingOptions = this.runs.options,
+  ): void {
     const { verdict } = judge({
       subject: 'options',
-      option: optionFor(this.runs, finding),
+      option: optionFor({ options }, finding),
       breaksPromise: yesIf(own === 'fail'),
     });
     const judged = { ...finding, fails: verdict === 'fail' };

@@ -168,6 +168,8 @@ class PointPlan implements Plan<PointStep> {
       );
       const fault: Fault = { type: 'withhold', durationMs: STARVATION_MS };
       const starved = await this.run({ chaos: { fault, sites }, isShown: false });
+      // Each starved test waits for its result, so the cap may have come before the test that makes this write.
+      if (starved.isCapped && !runs.baseline.isComplete(broker, writer, starved.traffic)) continue;
       runs.baseline.learnFromStarving(broker, writer, starved.traffic);
     }
   }

@@ -43,7 +43,7 @@ export class Runs implements Knowledge {
   private readonly settings: CampaignSettings;
   private readonly capMs: number;
 
-  /** `capMs` bounds a run with many points. It never shortens the time that a single point gets. */
+  /** `capMs` bounds a run with many points. It never shortens the time for one round at a single point. */
   constructor(settings: CampaignSettings, mode: Mode, capMs: number = Infinity) {
     this.capMs = capMs;
     const { worker, relations } = settings.audit;
@@ -69,7 +69,7 @@ export class Runs implements Knowledge {
       limitMs,
       output: isShown ? shown : 'none',
       isFirst: this.trials.length === 0,
-      usual: this.baseline.usual(),
+      usual: this.baseline.usual(this.mode !== 'seeds'),
       awaitsCommits: this.mode !== 'seeds',
     });
     const timedOut = ended.durationMs >= (limitMs ?? Infinity);

@@ -61,7 +61,7 @@ export function surveyFinding(
 
 /** Returns the option that names a finding. */
 export function optionFor(
-  { options }: Knowledge,
+  { options }: Pick<Knowledge, 'options'>,
   finding: Pick<AuditFinding, 'kind' | 'topic'>,
 ): FactValue<'option'> {
   if (isAccepted(finding, options.accept)) return 'accept';
@@ -174,6 +174,11 @@ export function surveyPoint(
     const answer = optionFor(known, { kind: 'writeNotRetried', topic: topicOf(writer.name) });
     return { role: 'source', fate, ...facts, ...(fate === 'unknown' && { option: answer }) };
   }
+  const isBlamed = trial.audit.risks.some(
+    ({ kind, topic }) => kind === 'sendErrorIgnored' && topic === hit.topic,
+  );
+  // The doubt remains only if the cap has ended the run that was to resolve it.
+  if (isBlamed && baseline.isInDoubt(broker, writer)) return { subject: 'point', reach: 'capped' };
   const { name, certainty } = baseline.roleOf(broker, writer);
   return {
     role: certainty === 'possible' ? 'unknown' : name,

@@ -39,12 +39,11 @@ export class Baseline {
    */
   isInDoubt(broker: number, writer: Writer): boolean {
     const scene = this.scenes[broker]!;
-    const inputs = scene.readers.filter(({ name }) => writer.inputs.includes(name));
     return (
       !scene.hasWorker &&
       !this.lessons.has(writer) &&
       this.roleOf(broker, writer).reason !== 'declared' &&
-      (mayFeedGroup(scene, writer) || new Set(inputs.map(({ group }) => group)).size > 1)
+      (mayFeedGroup(scene, writer) || followsGroups(scene, writer))
     );
   }
 
@@ -54,12 +53,16 @@ export class Baseline {
     this.lessons.set(writer, isUncaused ? 'needsNoInput' : 'needsInput');
   }
 
-  usual(): UsualWriter[][] {
+  /** `resolvesDoubts` says that the search makes the run that `isInDoubt` calls for, which only a check does. */
+  usual(resolvesDoubts: boolean = false): UsualWriter[][] {
     return this.scenes.map(({ writers, readers }, broker) =>
       writers.map((it) => ({
         name: it.name,
         recordCount: it.recordCount,
         isOutput: this.isOutput(broker, it),
+        ...(resolvesDoubts &&
+          followsGroups(this.scenes[broker]!, it) &&
+          this.isInDoubt(broker, it) && { isInDoubt: true }),
         isOneToOne:
           it.recordCount ===
           readers.reduce(
@@ -99,4 +102,9 @@ export class Baseline {
   isComplete(broker: number, writer: Writer, traffic: readonly Traffic[]): boolean {
     return isAmong(traffic[broker]?.writers ?? [], writer, this.scenes[broker]!);
   }
+}
+
+function followsGroups({ readers }: Scene, { inputs }: Writer): boolean {
+  const groups = readers.filter(({ name }) => inputs.includes(name)).map(({ group }) => group);
+  return new Set(groups).size > 1;
 }

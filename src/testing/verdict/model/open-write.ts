@@ -8,6 +8,7 @@ type Usual = {
   readonly recordCount: number;
   readonly isOutput: boolean;
   readonly isOneToOne: boolean;
+  readonly isInDoubt?: boolean;
 };
 
 /** Links the audit to other runs of the same command. A name is a topic, a space, and a client id. */

@@ -67,6 +67,8 @@ export type UsualWriter = Pick<Writer, 'name' | 'recordCount'> & {
   readonly isOutput: boolean;
   /** Whether it has stored one record for each committed input record. */
   readonly isOneToOne: boolean;
+  /** Whether it follows the reads of several groups, and the search withholds their records before it blames the writer. */
+  readonly isInDoubt?: boolean;
 };
 
 /** What the user has said about the application. */

@@ -96,7 +96,7 @@ function fateOf(write: OpenWrite, inputCount: number, droppedCount: number): Fat
   if (!isFollowed && output.usual?.isOutput) return 'dropped';
   // The records of unrelated groups spoil the counts. A check then tests whether those groups cause the write at all.
   const groupCount = new Set(write.inputs.map(({ progress }) => progress.groupId)).size;
-  if (!isFollowed && output.usual !== undefined && groupCount > 1) return 'dropped';
+  if (!isFollowed && output.usual?.isInDoubt && groupCount > 1) return 'dropped';
   const isShort = (output.storedCount + droppedCount) % inputCount === 0;
   if (isShort && (inputCount > 1 || !isFromFeeder)) return 'dropped';
   return isFollowed && !mayBeRebuilt && !isFromFeeder ? 'dropped' : 'unknown';
