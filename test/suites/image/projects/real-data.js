@@ -63,7 +63,7 @@ async function keepRecords({ logDir, volume, outlivesContainer, compose }) {
     ]);
     if (outlivesContainer) {
       await project.docker('down');
-      await useOdradek(project);
+      await useOdradek(project, '', String(volume).startsWith('./'));
     } else {
       await useOdradek(project, `-p ${project.name}-odradek `);
     }
@@ -86,7 +86,7 @@ async function expectRefusals(project, lines) {
 }
 
 /** Runs Odradek on the same file, and leaves a container for the next `docker compose up` to replace, if it shares the project. */
-async function useOdradek(project, options = '') {
+async function useOdradek(project, options = '', isBindMount = false) {
   const odradek = (line, more) => project.odradek(`${options}${line}`, more);
   const before = listFiles(project.directory);
   await odradek('up --detach');
@@ -94,9 +94,13 @@ async function useOdradek(project, options = '') {
   // After this error, Compose would ignore the files, and delete every volume with the project's label.
   const byVariable = { ...REFUSED, env: { COMPOSE_PROJECT_NAME: project.name } };
   assert.match(await odradek('down --volumes kafka typo', byVariable), /typo/);
-  await odradek(
+  const output = await odradek(
     `${project.composeVersion === OLDEST_COMPOSE ? '' : '--all-resources '}down --volumes`,
   );
+  // Kafka's records would outlive that command in a bind mount, so Odradek's do too.
+  const [advice] = /docker volume rm .*/.exec(output) ?? [];
+  assert.equal(advice !== undefined, isBindMount, output);
+  if (isBindMount) await project.type(advice);
   assert.doesNotMatch(
     await run('docker', ['volume', 'ls', '--quiet']),
     new RegExp(`${project.name}.*odradek`),
