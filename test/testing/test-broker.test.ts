@@ -398,7 +398,7 @@ describe('a stopped broker', () => {
     await broker.stop();
     expect(broker.requests({ api: 'Metadata', topic: 'bills' })).toHaveLength(1);
     expect(broker.report()).toMatch(
-      /from billing, returned UNKNOWN_TOPIC_OR_PARTITION: bills\nNo pending requests\.$/,
+      /from billing, returned UNKNOWN_TOPIC_OR_PARTITION: bills\nNo pending requests\.\nPossible causes:\n.*client billing.*$/,
     );
     for (const act of [
       () => broker.snapshot(),

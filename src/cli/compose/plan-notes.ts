@@ -72,7 +72,8 @@ function dataNotes([plan, { hidden, restored, exposed }]: Described): string[] {
     );
   return [
     empty.length > 0 && `with an empty ${empty.join(' and ')}, in place of Kafka's data`,
-    mixed.length > 0 && `with ${mixed.join(' and ')} read-only, and without Kafka's data`,
+    mixed.length > 0 &&
+      `with ${mixed.join(' and ')} read-only, without Kafka's data, and discarding new files there`,
     deletes && "its script does not delete Odradek's records",
     mayDelete !== undefined && `keeps its records even if its script deletes ${mayDelete}`,
     exposed.length > 0 && `still mounts Kafka's data at ${exposed.join(' and ')}`,
