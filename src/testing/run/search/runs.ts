@@ -61,7 +61,8 @@ export class Runs implements Knowledge {
 
   async run({ chaos, isShown, limitMs: ownLimitMs }: Step): Promise<Trial> {
     const neededMs = ownLimitMs ?? this.limitFor(chaos);
-    const limitMs = neededMs && Math.min(neededMs, this.capOf(this.trials[0]!));
+    const [first] = this.trials;
+    const limitMs = neededMs && first ? Math.min(neededMs, this.capOf(first)) : neededMs;
     const plan = chaos && this.chaosPlanOf(chaos);
     const shown = this.settings.audit.isJson ? 'stderr' : 'inherit';
     const ended = await this.settings.runOnce({

@@ -45,6 +45,7 @@ class Bench {
     const ignore = (): void => {};
     const config = {
       kafkaRelease: null,
+      differsIn: () => true,
       int: value,
       long: value,
       text: (name: string) => String(configs[name]),
