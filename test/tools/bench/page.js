@@ -37,6 +37,7 @@ const TIMES = {
   'Startup of a Compose stack, against Kafka alone': ['compose', 'exec to ready'],
   'Memory of that stack': ['compose', 'resident memory when ready'],
   'An ordinary test with each of eight clients, in total': ['waits', 'all eight clients'],
+  'The same with `--strict --short-waits`': ['waits', 'all eight clients, --strict --short-waits'],
 };
 
 /** Each title maps to a benchmark and a load, which has a row for its throughput and one for its CPU time. */
@@ -89,8 +90,8 @@ const JAVA_PLUGINS = Object.fromEntries(
 /** The figures of the README. */
 const HEADLINE = {
   Startup: TIMES['Startup, until the first response'],
-  'A test with each of eight clients, in total':
-    TIMES['An ordinary test with each of eight clients, in total'],
+  'A test with each of eight clients, in total, with `--strict --short-waits`':
+    TIMES['The same with `--strict --short-waits`'],
   'Idle memory': TIMES['Idle memory'],
 };
 
