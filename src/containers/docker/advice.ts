@@ -2,13 +2,14 @@
  * Writes the commands that `odradek compose` advises. Each names its containers, or its project and files, even if the
  * user's own command took them from a variable. Typed as printed, it can therefore reach no other stack.
  */
+
 import { join, relative } from 'node:path';
+import { isWithin } from '../../platform/files/path-containment.ts';
 import { pathWord } from '../../platform/process/shell-word.ts';
 import type { ComposeProject } from '../compose/file/project.ts';
 import { entriesOf } from '../image/container-listeners.ts';
 import { type ComposeArguments, keptServices, ownOptions } from './compose-arguments.ts';
 import type { ProjectContainer } from './docker-cli.ts';
-import { containsPath } from './kafka-data.ts';
 
 type Words = readonly string[];
 
@@ -83,7 +84,7 @@ export class Advice {
 export function projectOptions(project: ComposeProject, name: string = project.name): string[] {
   const { files, envFiles, directory, workingDirectory } = project;
   const shown = (path: string): string =>
-    containsPath(workingDirectory, path) ? relative(workingDirectory, path) : path;
+    isWithin(workingDirectory, path) ? relative(workingDirectory, path) : path;
   const isUsual = envFiles.every((it) => it === join(directory, '.env'));
   return [
     ...['-p', name],

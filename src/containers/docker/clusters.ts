@@ -99,11 +99,6 @@ export function isIndispensable(
   return voters.length < FAILOVER_VOTERS_MIN && voters.includes(broker);
 }
 
-/** Returns whether other brokers' records depend on metadata that ZooKeeper held, and that the brokers now hold. */
-export function sharesMetadata(broker: PlannedService, { brokers }: Cluster): boolean {
-  return sharersOf(broker, brokers).length > 1;
-}
-
 /** Returns the brokers that share a ZooKeeper and a path in it with `broker`, including itself. */
 function sharersOf(broker: PlannedService, brokers: Services): Services {
   const chrootOf = (it: PlannedService): string =>

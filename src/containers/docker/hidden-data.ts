@@ -1,11 +1,13 @@
 /** Decides what each service sees of the mounts with real Kafka's data. */
+
 import { existsSync } from 'node:fs';
 import { isAbsolute, posix, relative, sep } from 'node:path';
+import { isWithin } from '../../platform/files/path-containment.ts';
 import type { ComposeMount } from '../compose/file/service.ts';
 import { repositoryOf, TOOLBOX_IMAGE } from '../compose/roles.ts';
 import { scriptText } from '../compose/script-text.ts';
 import { changedTrees } from './deleting-script.ts';
-import { containsPath, IMAGE_VOLUME, isBelow, sourceOf, ZOOKEEPER_DATA } from './kafka-data.ts';
+import { IMAGE_VOLUME, isBelow, sourceOf, ZOOKEEPER_DATA } from './kafka-data.ts';
 import { isOtherFile, otherEntries } from './other-entries.ts';
 import type { ServicePlan } from './project-plan.ts';
 
@@ -35,7 +37,7 @@ export function dataAccessOf(
     return { hidden: new Map(), restored: new Map(), withheld: [], exposed: [...reached.keys()] };
   // A broker that mounts the whole project shares it with services that only need their scripts.
   const isProject = (source: string): boolean =>
-    isAbsolute(source) && containsPath(source, projectDirectory);
+    isAbsolute(source) && isWithin(source, projectDirectory);
   const all = [...(plan.replacement?.data.mounts ?? []), ...dataMounts(plan, plans, isProject)];
   const hidden = new Map(all.filter(([, it]) => !('path' in it && isOtherFile(it.path))));
   const isHidden = (target: string): boolean =>
@@ -80,10 +82,10 @@ function dataMounts(
     if ('path' in mount && isOtherFile(mount.path)) return [];
     if (sources.includes(sourceOf(mount))) return [[target, mount]];
     if (!('path' in mount)) return [];
-    if (directories.some((it) => containsPath(it, mount.path))) return [[target, mount]];
+    if (directories.some((it) => isWithin(it, mount.path))) return [[target, mount]];
     // Docker would create a missing mount point on the host.
     return directories
-      .filter((it) => containsPath(mount.path, it) && existsSync(it))
+      .filter((it) => isWithin(mount.path, it) && existsSync(it))
       .map((path): [string, ComposeMount] => [
         posix.join(target, ...relative(mount.path, path).split(sep)),
         { path },

@@ -1,5 +1,5 @@
 /** Finds the mounts in which a service's own image keeps Kafka's data. Odradek's containers never get them. */
-import { isAbsolute, join, posix, relative, sep } from 'node:path';
+import { join, posix } from 'node:path';
 import type { ComposeMount, ComposeService } from '../compose/file/service.ts';
 import { configText, scriptText } from '../compose/script-text.ts';
 import { entriesOf } from '../image/container-listeners.ts';
@@ -82,7 +82,12 @@ export function brokerData(service: ComposeService, image: Image): KafkaData {
   const variables = ['KAFKA_LOG_DIRS', ...(isBitnami(image) ? ['KAFKA_CFG_LOG_DIRS'] : [])];
   const isCertain =
     isDebezium || (image.kind === 'kafka' && variables.some((it) => service.environment.get(it)));
-  const lostAt = findLoss(service, isCertain ? used : [...used, ...defaults], isCertain);
+  // A relative directory lies in the image's working directory, which is not known for every image.
+  const isPlaced =
+    service.workingDir !== '' || texts.flatMap(entriesOf).every((it) => it.startsWith('/'));
+  const lostAt = isPlaced
+    ? findLoss(service, isCertain ? used : [...used, ...defaults], isCertain)
+    : undefined;
   const deleted = lostAt === 'start' ? [] : deletedTrees(service);
   const mayDelete = used.find((it) => deleted.some((tree) => isBelow(it, tree)));
   const nodeDirectory = `${DEBEZIUM_VOLUME}/${image.variables.get('KAFKA_BROKER_ID')}`;
@@ -159,12 +164,6 @@ export function sourceOf(mount: ComposeMount | undefined): string {
 
 export function isBelow(path: string, directory: string): boolean {
   return `${path}/`.startsWith(`${directory}/`);
-}
-
-/** Like `isBelow`, with the arguments swapped, for the host's paths. */
-export function containsPath(directory: string, path: string): boolean {
-  const way = relative(directory, path);
-  return !isAbsolute(way) && way.split(sep)[0] !== '..';
 }
 
 function logDirVariables({ environment }: ComposeService): string[] {

@@ -1,8 +1,10 @@
 /** Tells the configs, scripts and seed data in a directory of the host from the data of Kafka, ZooKeeper and Redpanda. */
+
 import { type Dirent, readdirSync, statSync } from 'node:fs';
 import { basename, join, posix } from 'node:path';
+import { isWithin } from '../../platform/files/path-containment.ts';
 import { anyOf } from '../shell/patterns.ts';
-import { containsPath, isBelow } from './kafka-data.ts';
+import { isBelow } from './kafka-data.ts';
 
 /** A directory with one of these entries holds data, even if no service names it. */
 const DATA_MARKER = /^(?:meta\.properties|version-2|pid\.lock|config_cache\.yaml)$/;
@@ -39,7 +41,7 @@ export function otherEntries(
   directories: readonly string[],
   covered: readonly string[],
 ): [string, string | null][] {
-  const isKnown = directories.some((it) => containsPath(it, source));
+  const isKnown = directories.some((it) => isWithin(it, source));
   const entries = listing(source);
   if (entries === null) return isKnown ? [] : [[target, null]];
   const holdsData = isKnown || hasMarker(entries);
@@ -53,7 +55,7 @@ export function otherEntries(
     const isMixed =
       children === null ||
       hasMarker(children) ||
-      directories.some((it) => containsPath(path, it)) ||
+      directories.some((it) => isWithin(path, it)) ||
       covered.some((it) => isBelow(it, inner));
     return isMixed ? otherEntries(inner, path, directories, covered) : [[inner, path]];
   });

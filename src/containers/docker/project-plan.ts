@@ -16,8 +16,8 @@ import {
   innerAddresses,
   isIndispensable,
   quorumVariables,
-  sharesMetadata,
   withDependencies,
+  zookeeperConnectOf,
 } from './clusters.ts';
 import { type KafkaPart, mentionsInFiles, names, partOf } from './kafka-parts.ts';
 import type { ImageContents } from './program-check.ts';
@@ -146,7 +146,8 @@ class StackPlan {
   private addQuorum(broker: PlannedService, cluster: Cluster): void {
     this.addVariables(broker, quorumVariables(broker, cluster, this.all));
     const outcome = this.outcomes.get(broker);
-    if (typeof outcome !== 'object' || !sharesMetadata(broker, cluster)) return;
+    if (typeof outcome !== 'object' || zookeeperConnectOf(broker) === '') return;
+    // Kafka's topics, configs and ACLs outlive its records in ZooKeeper. Ours lie in the same volume.
     const notes = [
       isIndispensable(broker, cluster, this.all) &&
         'a controller without which the other brokers cannot fail over',

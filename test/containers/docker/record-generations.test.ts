@@ -31,6 +31,7 @@ it.each<[object, string | undefined]>([
     { ...APACHE, volumes: ['config:/mnt/shared/config'] },
     { ...APACHE, environment: { KAFKA_LOG_DIRS: `/tmp/a,${DATA}` } },
     { ...CONFLUENT, tmpfs: ['/var/lib'] },
+    { ...CONFLUENT, environment: { KAFKA_LOG_DIRS: 'logs' }, volumes: ['data:/home/appuser/logs'] },
     { ...CONFLUENT, environment: { KAFKA_CFG_LOG_DIRS: '/tmp/a', KAFKA_LOG_DIR: '/tmp/b' } },
     { ...APACHE, command: ['sh', '-c', 'ln -s /a /tmp/kafka-logs; /etc/kafka/docker/run'] },
     running(`rm -rf ${DATA}/lost+found`),
@@ -62,9 +63,12 @@ it('keeps the records if a later definition mounts a volume in place of a tmpfs'
   });
 });
 
-it("keeps the records of brokers that shared a ZooKeeper, whose metadata the others' records need", () => {
+it("keeps the records of brokers with ZooKeeper, because their volumes also hold ZooKeeper's metadata", () => {
   const services = { zookeeper: ZOOKEEPER, a: broker('a', {}, { tmpfs: [DATA] }) };
-  expect(plan(services).merged('a').environment.get('ODRADEK_DATA_VOLATILE')).toBe('true');
+  expect(plan(services).merged('a').environment.has('ODRADEK_DATA_VOLATILE')).toBe(false);
+  expect(plan(services).notes('up')).toContain('keeps its records where Kafka would lose them');
+  const kraft = plan({ a: { ...CONFLUENT, tmpfs: [DATA] } });
+  expect(kraft.merged('a').environment.get('ODRADEK_DATA_VOLATILE')).toBe('true');
   const cluster = plan({ ...services, b: broker('b') });
   expect(cluster.merged('a').environment.has('ODRADEK_DATA_VOLATILE')).toBe(false);
   expect(cluster.notes('up').match(/^\w+(?= .*keeps its records)/gm)).toEqual(['a']);
