@@ -279,7 +279,7 @@ describe('tidy', () => {
       // This test's npm has a registry, a cache and a project of its own.
       .filter((path) => path !== 'cli/install/npm-setups.ts')
       // This test sets up a clone of its own, with a script in place of npm.
-      .filter((path) => path !== 'cli/build.test.ts')
+      .filter((path) => path !== 'cli/build/build.test.ts')
       .filter((path) => {
         // A test may write a file of that name into a project of its own.
         const text = readFileSync(join(root, 'test', path), 'utf8').replace(

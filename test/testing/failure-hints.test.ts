@@ -12,7 +12,7 @@ import { startTestBroker, startTestCluster, type TestBroker } from '../../src/te
 import { openShared, startSharedBroker } from '../../src/testing/library/shared-broker.ts';
 
 const { programs, kafkaAt, send, subscribed, consume } = createRequire(import.meta.url)(
-  '../cli/hint-programs.cjs',
+  '../cli/run/hint-programs.cjs',
 );
 
 type Options = NonNullable<Parameters<typeof startTestBroker>[0]>;

@@ -3,7 +3,7 @@
 //
 // The bundle's chunks are loaded twice from the same compiled scripts. The first copy runs a broker, so that V8 compiles
 // its functions, and is then discarded with all of its state. The second copy has the same bytecode, but has run only
-// its top-level code, which reads nothing from the process or the machine (test/cli/top-level-code.test.ts).
+// its top-level code, which reads nothing from the process or the machine (test/cli/build/top-level-code.test.ts).
 import { join } from 'node:path';
 import { Chunks, compileChunk } from './chunks.js';
 import { finishSnapshot } from './node-internals.js';

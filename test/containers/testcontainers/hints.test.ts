@@ -6,7 +6,7 @@ import { buildProgram, killAll } from '../../cli/program-process.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { DockerRun } from './docker-client.ts';
 
-const { programs, consume } = createRequire(import.meta.url)('../../cli/hint-programs.cjs');
+const { programs, consume } = createRequire(import.meta.url)('../../cli/run/hint-programs.cjs');
 const noDaemon = join(temporaryDirectory(), 'none.sock');
 const ONE_REPLICA = 'KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR=1';
 

@@ -81,7 +81,7 @@ const TABLE: readonly (readonly [
         /offset 1 of your orders-0 differs in its key from offset 1 of the source's/,
       ],
       'recreated while running':
-        'the command does not wait for records; test/cli/verify-copy.test.ts interrupts it',
+        'the command does not wait for records; test/cli/mirror/verify-copy.test.ts interrupts it',
     },
   ],
   [

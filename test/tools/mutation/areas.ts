@@ -104,9 +104,10 @@ export const AREAS: readonly Area[] = [
       /^client\/(copy\/|admin\/offset-resets)/,
     ),
     tests: oneOf(
-      /^test\/cli\/(admin-commands|commands|destructive-|dry-runs|kafka-tools|partitions|resend)/,
-      /^test\/cli\/((share-|streams-)?group|schemas\.|schema-deletion)/,
-      /^test\/cli\/(consume|produce|record-|input-lines|share-consume|exact-exports|verify-copy)/,
+      /^test\/cli\/admin\/(admin-commands|commands|destructive-|dry-runs|partitions)/,
+      /^test\/cli\/(groups\/|kafka-tools\/kafka-tools|mirror\/(resend|verify-copy))/,
+      /^test\/cli\/services\/(schemas\.|schema-deletion)/,
+      /^test\/cli\/records\/(consume|produce|record-|input-lines|share-consume|exact-exports)/,
     ),
   },
   {

@@ -1,0 +1,73 @@
+/** Tests commands that authenticate to brokers started with `startBroker({ users, tls })`. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { runCommandLine } from '../../../src/cli/command-line.ts';
+import { type Broker, startBroker } from '../../../src/index.ts';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
+import { runCommand } from '../run-command.ts';
+
+const users = { alice: 'alice-secret', 'böb "b"': 'p=a,s\\s:"ö' };
+let directory = '';
+let encrypted: Broker;
+let plain: Broker;
+
+beforeAll(async () => {
+  directory = temporaryDirectory();
+  encrypted = await startBroker({ port: 0, users, tls: true });
+  plain = await startBroker({ port: 0, users });
+});
+afterAll(() => Promise.all([encrypted.stop(), plain.stop()]));
+
+async function run(broker: Broker, words: readonly string[]): Promise<string> {
+  const all = [...words, '--bootstrap-server', broker.bootstrapServers];
+  const { stdout, stderr } = await runCommand(all, [], () => runCommandLine(all));
+  return stdout.toString() + stderr;
+}
+
+const LIST = ['topics', 'list'];
+
+describe('commands', () => {
+  it('commands authenticate with and without TLS', async () => {
+    const trust = ['--tls-ca', encrypted.tls!.caFile];
+    for (const [name, password] of Object.entries(users)) {
+      const login = ['--user', `${name}:${password}`];
+      expect(await run(plain, [...LIST, ...login])).toBe('no topics\n');
+      expect(await run(encrypted, [...LIST, ...trust, ...login])).toBe('no topics\n');
+    }
+  });
+
+  it('commands accept a Java client properties file', async () => {
+    for (const broker of [plain, encrypted]) {
+      for (const name of Object.keys(users)) {
+        const file = join(directory, 'client.properties');
+        const properties = Object.entries(broker.clientSettings(name).java);
+        const lines = properties.map(
+          ([key, value]) => `${key}=${value.replaceAll('\\', '\\\\')}\n`,
+        );
+        writeFileSync(file, lines.join(''));
+        expect(await run(broker, [...LIST, '--command-config', file])).toBe('no topics\n');
+        const versions = ['kafka-broker-api-versions', '--command-config', file];
+        expect(await run(broker, versions)).toContain('Produce(0)');
+      }
+    }
+  });
+
+  it('commands explain TLS and authentication failures', async () => {
+    const trust = ['--tls-ca', encrypted.tls!.caFile];
+    const why = 'it may require TLS (--tls-ca) or authentication (--user)';
+    await expect(run(plain, LIST)).rejects.toThrow(why);
+    await expect(run(encrypted, LIST)).rejects.toThrow(why);
+    await expect(run(encrypted, [...LIST, ...trust])).rejects.toThrow(why);
+    await expect(run(encrypted, [...LIST, '--tls'])).rejects.toThrow('untrusted certificate');
+    await expect(run(plain, [...LIST, '--tls'])).rejects.toThrow(/TLS/);
+    await expect(run(plain, [...LIST, '--user', 'alice:wrong'])).rejects.toThrow(
+      'as alice: Authentication failed: Invalid username or password',
+    );
+    await expect(run(plain, [...LIST, '--user', 'alice'])).rejects.toThrow('ODRADEK_PASSWORD');
+    const login = ['--user', 'alice:alice-secret'];
+    await expect(run(plain, ['tokens', 'create', ...login])).rejects.toThrow(
+      'delegation tokens are disabled: set delegation.token.secret.key on the broker (DELEGATION_TOKEN_AUTH',
+    );
+  });
+});

@@ -1,0 +1,175 @@
+/** Tests the commands that the health checks and set-up steps of Compose files run. */
+import { readFileSync } from 'node:fs';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { runCommandLine } from '../../../src/cli/command-line.ts';
+import { readLocalBroker } from '../../../src/containers/image/runtime/local-broker.ts';
+import { type Broker, startBroker } from '../../../src/index.ts';
+import { acceptsConnections } from '../../../src/platform/net/listen.ts';
+import { freePort } from '../../support/free-port.js';
+import { runCommand } from '../run-command.ts';
+
+vi.mock('../../../src/containers/image/runtime/local-broker.ts');
+
+vi.mock('../../../src/platform/net/listen.ts', { spy: true });
+
+let broker: Broker;
+
+beforeAll(async () => {
+  broker = await startBroker({ port: 0, memory: true, adminPort: 0 });
+});
+beforeEach(() => {
+  vi.mocked(readLocalBroker).mockReturnValue({
+    bootstrapServer: broker.bootstrapServers,
+    zookeeper: 'zk1:2181,zk2:2181',
+  });
+});
+afterAll(async () => {
+  await broker.stop();
+  process.exitCode = undefined;
+});
+
+async function run(line: string, input: string = ''): Promise<string> {
+  const words = line.split(' ');
+  const { stdout } = await runCommand(words, [Buffer.from(input)], runCommandLine);
+  return stdout.toString();
+}
+
+describe("Kafka's tools", () => {
+  it("a tool with --zookeeper or --broker-list reaches the container's broker", async () => {
+    expect(await run('kafka-topics.sh --zookeeper zk2:2181 --create --topic old')).toBe(
+      'Created topic old.\n',
+    );
+    await run(
+      `kafka-console-producer --broker-list=${broker.bootstrapServers} --topic old`,
+      'one\n',
+    );
+    const consume = '--zookeeper=localhost:2181 --whitelist ol. --from-beginning --max-messages 1';
+    expect(await run(`kafka-console-consumer ${consume}`)).toBe('one\n');
+  });
+
+  it('in place of a real image, a tool waits for a broker that is still starting', async () => {
+    const port = await freePort();
+    let late: Broker | undefined;
+    vi.stubEnv('ODRADEK_REPLACES', 'apache/kafka');
+    onTestFinished(async () => {
+      vi.unstubAllEnvs();
+      await late?.stop();
+    });
+    // The broker starts only after the tool has found its port closed.
+    vi.mocked(acceptsConnections)
+      .mockImplementationOnce(async () => false)
+      .mockImplementationOnce(async () => {
+        late = await startBroker({ port, memory: true });
+        return true;
+      });
+    expect(
+      await run(`kafka-topics --bootstrap-server 127.0.0.1:${port} --create --topic late`),
+    ).toBe('Created topic late.\n');
+  });
+
+  it('in place of a real image, its former variables apply', async () => {
+    const variables = { ODRADEK_REPLACES: 'bitnami/kafka:2.8', KAFKA_SEGMENT_BYTES: '2000000' };
+    for (const [name, value] of Object.entries(variables)) vi.stubEnv(name, value);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    expect(await run('start --container --print-config')).toContain('log.segment.bytes=2000000\n');
+  });
+
+  it('--broker-list keeps its meaning in a tool that still has it', async () => {
+    expect(await run('kafka-log-dirs --zookeeper zk1:2181 --describe --broker-list 1')).toContain(
+      '"broker":1',
+    );
+  });
+
+  it.each(['other:2181', 'zk1:2181/other'])(
+    'a tool with the ZooKeeper %s of another cluster prints the command to use',
+    async (zookeeper) => {
+      await expect(
+        run(`kafka-topics.sh --delete --zookeeper ${zookeeper} --topic a.*`),
+      ).rejects.toThrow(
+        "run:\n  kafka-topics.sh --bootstrap-server BROKER:PORT --delete --topic 'a.*'",
+      );
+    },
+  );
+
+  it('kafka-cluster prints the cluster id', async () => {
+    expect(await run(`kafka-cluster.sh cluster-id -b ${broker.bootstrapServers}`)).toMatch(
+      /^Cluster ID: [\w-]{22}\n$/,
+    );
+  });
+});
+
+describe('rpk', () => {
+  beforeAll(async () => {
+    const server = `-X brokers=${broker.bootstrapServers}`;
+    await run(`rpk topic create events --partitions=1 --replicas=1 ${server}`);
+    await run(`rpk topic produce events -H from:a:b -f %k,%v\\n ${server}`, 'k,first\nk,sécond\n');
+  });
+
+  it("rpk cluster health finds the container's broker on any port", async () => {
+    expect(await run('rpk cluster health --exit-when-healthy')).toMatch(
+      /^Healthy: +true\n.*\nAll nodes: +\[1\]/m,
+    );
+  });
+
+  it('rpk cluster health asks the admin API of another container', async () => {
+    vi.mocked(readLocalBroker).mockReturnValue(null);
+    const { host } = new URL(broker.adminUrl!);
+    // This request comes first, because Vitest can take longer to transform the admin server than rpk waits.
+    const response = await fetch(`${broker.adminUrl}/v1/status/ready`);
+    expect(await response.json()).toEqual({ status: 'ready' });
+    expect(await run(`rpk cluster health -X admin.hosts=${host}`)).toMatch(/^Healthy: +true/m);
+  });
+
+  it('the admin API lists the brokers for Redpanda Console', async () => {
+    const response = await fetch(`${broker.adminUrl}/v1/brokers`);
+    expect(await response.json()).toEqual([
+      { node_id: 1, membership_status: 'active', is_alive: true },
+    ]);
+  });
+
+  it('rpk warns about each -X option that it ignores, without its value', async () => {
+    const line = `rpk topic list -X pass=secret -Xbrokers=${broker.bootstrapServers} -X=globals.retry_timeout=1s`;
+    const { stdout, stderr } = await runCommand(line.split(' '), [], runCommandLine);
+    expect(stdout.toString()).toContain('events');
+    expect(stderr.trimEnd().split('\n')).toEqual([
+      'odradek: rpk ignores -X pass: for SASL or TLS, run an odradek command with --user, --tls or --command-config',
+      'odradek: rpk ignores -X globals.retry_timeout: only brokers and admin.hosts are supported',
+    ]);
+  });
+
+  it('rpk topic consume starts at the first record and prints JSON', async () => {
+    const text = await run('rpk topic consume events -n 1');
+    expect(text).toMatch(/^\{\n {2}"topic": "events",\n {2}"key": "k",\n {2}"value": "first",\n/);
+    expect(JSON.parse(text)).toMatchObject({
+      headers: [{ key: 'from', value: 'a:b' }],
+      partition: 0,
+      offset: 0,
+    });
+  });
+
+  it.each([
+    ['--offset start --num 2 --format %v\\n', 'first\nsécond\n'],
+    ['-o :end -f %o=%k;', '0=k;1=k;'],
+    ['--from-beginning --exit', 'first\nsécond\n'],
+    ['-o beginning --num 1 -f %s;', 'first;'],
+    ['-o -1 -n=1 -f %t/%p/%o', 'events/0/1'],
+    [
+      '-o 1:end --pretty-print=false --meta-only',
+      expect.stringMatching(/^\{"topic.*"value_size":7,.*\}\n$/),
+    ],
+  ])('rpk topic consume %s', async (options, expected) => {
+    expect(await run(`rpk topic consume events ${options}`)).toEqual(expected);
+  });
+
+  it('rpk topic produce -f takes a file, as odradek produce does', async () => {
+    await run('rpk topic create files');
+    await run(`rpk topic produce files -f ${import.meta.filename}`);
+    expect(await run('rpk topic consume files -n 1 -f %v')).toBe(
+      readFileSync(import.meta.filename, 'utf8'),
+    );
+  });
+
+  it.each(['-o 1:5', '-f %v{hex}'])('rpk topic consume refuses %s', async (options) => {
+    await expect(run(`rpk topic consume events ${options}`)).rejects.toThrow('is not supported');
+  });
+});

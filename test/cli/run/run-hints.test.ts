@@ -1,0 +1,160 @@
+/** The lines that `odradek run` prints when a result has depended on a difference, or on a race, with the real KafkaJS. */
+
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { freePort } from '../../support/free-port.js';
+import { writeStack } from '../../support/seeded-stack.js';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
+import { buildProgram, killAll, Program } from '../program-process.ts';
+
+const PROGRAMS = fileURLToPath(new URL('hint-programs.cjs', import.meta.url));
+const KAFKAS_RESPONSES = ['--strict', '--short-waits'];
+const FAILED = 'odradek: the command failed, and the broker reports:';
+const SUBSCRIBE =
+  "client shop used KafkaJS's subscribe() before topic orders existed: this call fails on Apache Kafka, " +
+  'unless the application retries it. Create the topic first';
+const cwd = temporaryDirectory();
+
+beforeAll(buildProgram);
+afterEach(killAll);
+
+/** `words` are the name of a program in hint-programs.cjs, and the exit code that replaces its own. */
+async function run(words: string, options: readonly string[] = []) {
+  const command = [process.execPath, '--no-warnings', PROGRAMS, ...words.split(' ')];
+  const program = new Program(['run', ...options, '--', ...command], { cwd, stdio: 'pipe' });
+  const [code] = await once(program.child, 'close');
+  const lines = program.output.split('\n').map((it) => it.trim());
+  return { code, lines: lines.filter((it) => it !== '') };
+}
+
+describe('a run that has passed', () => {
+  it('names a subscribe() that fails on Apache Kafka, and both options that the line gives work', async () => {
+    expect(await run('subscribeFirst')).toEqual({
+      code: 0,
+      lines: [
+        'odradek: the command passed, but may fail on Apache Kafka:',
+        `${SUBSCRIBE}, for example with --topic orders; to get Kafka's result, add --strict --short-waits`,
+      ],
+    });
+    expect(await run('subscribeFirst', KAFKAS_RESPONSES)).toEqual({
+      code: 1,
+      lines: [
+        FAILED,
+        'the last response to client shop was UNKNOWN_TOPIC_OR_PARTITION, from Metadata for topic orders: ' +
+          'the topic did not exist yet. Create the topic first, for example with --topic orders',
+      ],
+    });
+    expect(await run('subscribeFirst', [...KAFKAS_RESPONSES, '--topic', 'orders'])).toEqual({
+      code: 0,
+      lines: [],
+    });
+  });
+
+  it('names a subscribe() although a producer with its client id has written before the join', async () => {
+    expect((await run('subscribeSendRun')).lines[1]).toContain(SUBSCRIBE);
+  });
+
+  it('names three calls, and counts the others', async () => {
+    const { lines } = await run('fiveSubscribers');
+    expect(lines.slice(1).map((it) => /topic (\w)/.exec(it)![1])).toEqual(['c', 'd', 'e']);
+    expect(lines[3]).toMatch(/\(and 2 more like this\)$/);
+  });
+
+  it.each(['sendFirst', 'createFirst', 'lostRace', 'twoMembers 0', 'invalidConfig 0'])(
+    'prints nothing for %s',
+    async (words) => expect(await run(words)).toEqual({ code: 0, lines: [] }),
+  );
+});
+
+describe('a run that has failed', () => {
+  it('names a member that Apache Kafka would have waited for, and passes with the advised config', async () => {
+    const { code, lines } = await run('twoMembers');
+    expect([code, ...lines]).toEqual([
+      1,
+      FAILED,
+      expect.stringMatching(/^client shop joined the new group billing [\d,]+ ms after its first/),
+    ]);
+    const advised = /add (--override \S+)$/.exec(lines[1]!)![1]!.split(' ');
+    expect(await run('twoMembers', advised)).toEqual({ code: 0, lines: [] });
+  });
+
+  it('blames neither the delay that the suite has removed itself, nor the members of its teardown', async () => {
+    const options = ['--override', 'group.initial.rebalance.delay.ms=0'];
+    expect(await run('twoMembers', options)).toEqual({ code: 1, lines: [] });
+  });
+
+  it.each(['subscribeFirst', 'leftBehind'])('prints nothing for %s', async (name) => {
+    expect(await run(`${name} 5`)).toEqual({ code: 5, lines: [] });
+  });
+
+  it('does not count the records of a topics file as written during the run', async () => {
+    const file = join(cwd, 'topics.json');
+    writeFileSync(file, JSON.stringify({ orders: { records: [{ value: 'old' }] } }));
+    const { lines } = await run('lostRace 1', ['--topics', file]);
+    expect(lines).toEqual([
+      FAILED,
+      'group billing (client shop) started at the end of orders-0 and skipped offsets 1 to 2, which were written ' +
+        "during this run. Produce after the consumer's first FETCH event, or use fromBeginning: true",
+    ]);
+  });
+});
+
+describe('with several brokers', () => {
+  it.each([
+    ['subscribeFirst', SUBSCRIBE],
+    ['lostRace 1', 'group billing (client shop) started at the end of orders-0'],
+    ['invalidConfig', 'the last response to client shop was INVALID_CONFIG, from CreateTopics'],
+  ])('prints the line for %s', async (words, line) => {
+    const { lines } = await run(words, ['--brokers', '3']);
+    expect(lines.slice(1)).toEqual([expect.stringContaining(line)]);
+  });
+
+  it('prints nothing for a producer that has retried', async () => {
+    const options = ['--brokers', '3', ...KAFKAS_RESPONSES];
+    expect(await run('sendFirst 1', options)).toEqual({ code: 1, lines: [] });
+  });
+});
+
+it('prints the lines for a Compose stack, and its startup warnings only once', async () => {
+  const port = await freePort();
+  const file = join(cwd, 'compose.yaml');
+  const environment = {
+    KAFKA_NODE_ID: 1,
+    KAFKA_PROCESS_ROLES: 'broker,controller',
+    KAFKA_LISTENERS: 'PLAINTEXT://:9092,CONTROLLER://:9093',
+    KAFKA_ADVERTISED_LISTENERS: `PLAINTEXT://127.0.0.1:${port}`,
+    KAFKA_CONTROLLER_LISTENER_NAMES: 'CONTROLLER',
+    KAFKA_CONTROLLER_QUORUM_VOTERS: '1@localhost:9093',
+    KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 1,
+    KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS: 0,
+    UNUSED: '$ODRADEK_UNSET_VARIABLE',
+  };
+  const kafka = { image: 'apache/kafka:4.1.0', ports: [`127.0.0.1:${port}:9092`], environment };
+  writeFileSync(file, JSON.stringify({ services: { kafka } }));
+  const passed = await run('subscribeFirst', ['--compose', file]);
+  expect(passed.lines.at(-1)).toBe(
+    `${SUBSCRIBE}; to get Kafka's result, add --strict --short-waits`,
+  );
+  const failed = await run('subscribeFirst', ['--compose', file, ...KAFKAS_RESPONSES]);
+  expect(failed.lines.at(-1)).toContain('was UNKNOWN_TOPIC_OR_PARTITION');
+  expect(failed.lines.filter((it) => it.includes('ODRADEK_UNSET_VARIABLE'))).toHaveLength(1);
+});
+
+it("prints nothing for a subscribe() that succeeds on the Compose file's Kafka with ZooKeeper", async () => {
+  const directory = temporaryDirectory();
+  await writeStack(directory, ['true']);
+  const file = join(directory, 'compose.yaml');
+  const skipped = ['--compose-skip', 'connect', '--compose-skip', 'init'];
+  for (const options of [[], KAFKAS_RESPONSES]) {
+    const { code, lines } = await run('subscribeFirst', [
+      '--compose',
+      file,
+      ...skipped,
+      ...options,
+    ]);
+    expect([code, lines.filter((it) => it.includes('subscribe()'))]).toEqual([0, []]);
+  }
+});

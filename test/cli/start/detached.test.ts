@@ -1,0 +1,156 @@
+/** `odradek start --detach`, `status` and `stop`. Each test has its own temporary directory, and so its own brokers. */
+import { execFile } from 'node:child_process';
+import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
+import { accepts } from '../../support/accepts.js';
+import { freePorts } from '../../support/free-port.js';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
+import { buildProgram, Program } from '../program-process.ts';
+
+const ODRADEK = fileURLToPath(new URL('../../../bin/odradek.js', import.meta.url));
+const DETACH = ['start', '--detach', '--port', '0'];
+const PATIENT = { timeout: 60_000 };
+
+let directory = '';
+const environment = () => {
+  // Under a package script, a broker that is not detached shuts down with its parent.
+  return {
+    ...process.env,
+    TMPDIR: directory,
+    TEMP: directory,
+    npm_lifecycle_script: 'odradek start',
+  };
+};
+
+beforeAll(buildProgram);
+beforeEach(() => {
+  directory = temporaryDirectory();
+});
+afterEach(async ({ task }) => {
+  if (task.result?.state === 'fail') await odradek(['stop', '--all']);
+});
+
+/** Resolves when the command has exited and closed its output, which a detached broker must not hold open. */
+function odradek(words: string[], cwd = directory) {
+  return new Promise<{ code: unknown; stdout: string; stderr: string }>((resolve) => {
+    execFile(
+      process.execPath,
+      [ODRADEK, ...words],
+      { cwd, env: environment() },
+      (error, stdout, stderr) => resolve({ code: error?.code ?? 0, stdout, stderr }),
+    );
+  });
+}
+
+async function detach(
+  more: string[],
+  cwd = directory,
+): Promise<{ bootstrapServers: string; pid: number }> {
+  return JSON.parse((await odradek([...DETACH, '--json', ...more], cwd)).stdout);
+}
+
+function controlFiles(): string[] {
+  const name = readdirSync(directory).find((it) => it.startsWith('odradek-detached'));
+  return name === undefined ? [] : readdirSync(join(directory, name));
+}
+
+it('a detached broker is ready at once, is listed, and shuts down cleanly', async () => {
+  const { stdout } = await odradek([...DETACH, '--topic', 'orders']);
+  const [, address] = /^odradek: serving on (\S+) /.exec(stdout)!;
+  expect(await accepts(address!)).toBe(true);
+  const [status] = JSON.parse((await odradek(['status', '--json'])).stdout);
+  expect(status.bootstrapServers).toBe(address);
+  expect(stdout).toContain(`process ${status.pid} logs to ${status.logFile}`);
+  expect(await odradek(['stop'])).toEqual({
+    code: 0,
+    stdout: `odradek: stopped ${address}\n`,
+    stderr: '',
+  });
+  expect(await accepts(address!)).toBe(false);
+  expect(existsSync(join(status.dataDirs[0], '.kafka_cleanshutdown'))).toBe(true);
+  expect(controlFiles()).toEqual([]);
+});
+
+it('a detached broker that cannot start reports the reason', async () => {
+  const { code, stderr } = await odradek([...DETACH, '--memory', '-o', 'num.partitions=0']);
+  expect([code, stderr]).toEqual([1, expect.stringContaining('Value must be at least 1')]);
+  expect(controlFiles()).toEqual([]);
+});
+
+it('-d, mistaken for --detach, does not take the next option as the data directory', async () => {
+  const { code, stderr } = await odradek([...DETACH, '-d', '--memory']);
+  expect([code, stderr]).toEqual([
+    1,
+    expect.stringContaining("option '-d, --data-dir <dir>' argument missing before '--memory'"),
+  ]);
+  expect(readdirSync(directory)).toEqual([]);
+});
+
+it('status points to the log of a killed broker, and stop prints it before removing it', async () => {
+  const { pid, bootstrapServers } = await detach(['--memory', '-o', 'num.partitons=3']);
+  const [{ logFile }] = JSON.parse((await odradek(['status', '--json'])).stdout);
+  await expect.poll(() => readFileSync(logFile, 'utf8'), PATIENT).toContain('num.partitons');
+  process.kill(pid, 'SIGKILL');
+  await expect.poll(() => accepts(bootstrapServers), PATIENT).toBe(false);
+  const { code, stderr } = await odradek(['status']);
+  expect([code, stderr]).toEqual([1, expect.stringContaining(`${pid}.log`)]);
+  expect(await odradek(['stop'])).toMatchObject({
+    code: 0,
+    stderr: expect.stringMatching(/its log ends with:\n.*num\.partitons/),
+  });
+  expect(controlFiles()).toEqual([]);
+});
+
+it('stop leaves the brokers of other directories alone, unless it gets a port or --all', async () => {
+  const other = join(directory, 'other');
+  mkdirSync(other);
+  const cluster = await detach(['--memory', '--brokers', '3'], other);
+  const single = await detach(['--memory'], other);
+  const { code, stderr } = await odradek(['stop']);
+  expect([code, stderr]).toEqual([1, expect.stringContaining(single.bootstrapServers)]);
+  const addresses = cluster.bootstrapServers.split(',');
+  const port = addresses[1]!.split(':')[1]!;
+  expect((await odradek(['status', port])).stdout.trim().split('\n')).toHaveLength(2);
+  expect(await odradek(['stop', port])).toMatchObject({ code: 0 });
+  const all = [...addresses, single.bootstrapServers];
+  expect(await Promise.all(all.map(accepts))).toEqual([false, false, false, true]);
+  expect(await odradek(['stop', port])).toMatchObject({ code: 1 });
+  expect(await odradek(['stop', '--all'])).toMatchObject({ code: 0 });
+  expect(await accepts(single.bootstrapServers)).toBe(false);
+});
+
+it('a broker shuts down if --detach is killed while it waits for the startup', async () => {
+  const [adminPort, ...ports] = await freePorts(4);
+  // The node waits for a second voter, which never starts.
+  const config = [
+    `listeners=PLAINTEXT://127.0.0.1:${ports[0]},CONTROLLER://127.0.0.1:${ports[1]}`,
+    `controller.quorum.voters=1@127.0.0.1:${ports[1]},2@127.0.0.1:${ports[2]}`,
+    'odradek.cluster.id=MkU3OEVBNTcwNTJENDM2Qg',
+  ].flatMap((it) => ['-o', it]);
+  const words = ['start', '--detach', '--memory', `--admin-port=${adminPort}`, ...config];
+  const waiting = new Program(words, { cwd: directory, env: environment() });
+  const isRunning = () => accepts(`127.0.0.1:${adminPort}`);
+  await expect.poll(isRunning, PATIENT).toBe(true);
+  await waiting.stop('SIGKILL');
+  await expect.poll(isRunning, PATIENT).toBe(false);
+  expect(controlFiles()).toEqual([]);
+});
+
+it.runIf(process.platform !== 'win32')(
+  'a suspended broker and a shared directory are reported',
+  async () => {
+    const { pid } = await detach(['--memory']);
+    const [{ logFile }] = JSON.parse((await odradek(['status', '--json'])).stdout);
+    process.kill(pid, 'SIGSTOP');
+    const suspended = await odradek(['stop']).finally(() => process.kill(pid, 'SIGCONT'));
+    expect(suspended).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('does not respond'),
+    });
+    expect(await odradek(['stop'])).toMatchObject({ code: 0 });
+    chmodSync(dirname(logFile), 0o777);
+    expect((await odradek(['status'])).stderr).toContain('other users have access to it');
+  },
+);
