@@ -1,4 +1,4 @@
-/** The releases of Apache Kafka that the suites run. `test/suites/clients/java/kafka.sh` downloads them. */
+/** The releases of Apache Kafka that the suites run. `test/support/kafka/kafka.sh` downloads them. */
 import { readFileSync } from 'node:fs';
 
 const versionFile = new URL('../../src/protocol/schema/kafka-version', import.meta.url);

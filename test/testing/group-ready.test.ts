@@ -1,6 +1,6 @@
 /**
  * `group().ready()` waits for the positions of the members. The members here look up their offsets only when the test
- * says so. `test/suites/clients/ready.js` checks the same promise with real clients.
+ * says so. `test/suites/clients/testing/ready.js` checks the same promise with real clients.
  */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 

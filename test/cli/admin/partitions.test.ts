@@ -1,4 +1,4 @@
-// `odradek partitions` against a test cluster. test/suites/clients/replication-tools.js compares the drop-in tools with Kafka's.
+// `odradek partitions` against a test cluster. test/suites/clients/cluster/replication-tools.js compares the drop-in tools with Kafka's.
 import { expect, it, vi } from 'vitest';
 import { runCommandLine } from '../../../src/cli/command-line.ts';
 import { startTestCluster } from '../../../src/testing/index.ts';

@@ -1,4 +1,4 @@
-// The candidates of `odradek __complete`. test/suites/clients/completion.js runs the scripts in real shells.
+// The candidates of `odradek __complete`. test/suites/clients/cli/completion.js runs the scripts in real shells.
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { complete } from '../../../src/cli/completion/complete.ts';
 import { newProgram } from '../../../src/cli/program.ts';

@@ -1,4 +1,4 @@
-/** `odradek run --chaos` as a process. test/suites/clients/chaos.js runs it with programs that have classic bugs. */
+/** `odradek run --chaos` as a process. test/suites/clients/testing/chaos.js runs it with programs that have classic bugs. */
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';

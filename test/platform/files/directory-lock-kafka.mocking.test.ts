@@ -1,6 +1,6 @@
 /**
  * Apache Kafka takes a kernel lock on `.lock`, which Node cannot do, so these tests fake `/proc/locks`.
- * test/suites/clients/handover.js tests against the real Kafka.
+ * test/suites/clients/storage/handover.js tests against the real Kafka.
  */
 import { existsSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

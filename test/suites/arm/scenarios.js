@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import kafkajs from 'kafkajs';
 import { freePort } from '../../support/free-port.js';
 import { run } from '../../support/run.js';
+import { checkSendfileUse, sendfileConfigs } from '../../support/sendfile-use.js';
 import { until } from '../../support/until.js';
-import { checkSendfileUse, sendfileConfigs } from '../clients/sendfile-use.js';
 
 const WITH_QEMU = join(import.meta.dirname, 'with-qemu.sh');
 /** The timeout only catches hangs. */

@@ -1,8 +1,9 @@
 // Tests the checkers that the other suites rely on. They must accept the correct handwritten histories below and reject
 // the incorrect ones.
-import { checkCopied } from './copy-history.js';
-import { GroupHistory } from './group-history.js';
+
+import { GroupHistory } from './groups/group-history.js';
 import { dayComparisons } from './ordinary-day/examples.js';
+import { checkCopied } from './transactions/copy-history.js';
 
 /**
  * Returns a function that checks the history of one partition with the offsets 0, 1 and 2. The steps are in time order.

@@ -25,7 +25,7 @@ export function junit(name) {
 /** Returns the command that runs the program compiled by the step `flink`. */
 export function flinkProgram() {
   const classPath = [cache('flink'), `${cache('flink')}/*`, kafkaJars()].join(':');
-  const logging = '-Dlog4j2.configurationFile=java/log4j2.yaml';
+  const logging = '-Dlog4j2.configurationFile=../../support/kafka/log4j2.yaml';
   const tuning = ['-Xmx256m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
   return ['java', [...tuning, logging, '-cp', classPath, 'FlinkAvro']];
 }
@@ -41,7 +41,7 @@ export const javaProgramOf =
 
 function javaCommand(heap, program, version = CURRENT_KAFKA) {
   const classPath = `${cache(`kafka-${CURRENT_KAFKA}-classes`)}:${kafkaJars(version)}`;
-  const logging = '-Dlog4j2.configurationFile=java/log4j2.yaml';
+  const logging = '-Dlog4j2.configurationFile=../../support/kafka/log4j2.yaml';
   const tuning = [heap, '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
   return ['java', [...tuning, logging, '-cp', classPath, ...program]];
 }

@@ -27,7 +27,6 @@ import { parseOptions, runSuite, selectByName } from '../../support/suite.js';
 import { suites } from './suites.js';
 import { startTarget } from './target.js';
 
-const here = import.meta.dirname;
 const SUITE_TIMEOUT_MS = 480_000;
 
 const options = parseOptions({
@@ -41,6 +40,8 @@ const options = parseOptions({
 });
 const isShortForm = !options.all && options.suite === undefined;
 
+// The suites name their programs by paths that are relative to this folder.
+process.chdir(import.meta.dirname);
 process.env['CLIENTS_CACHE'] ??= join(homedir(), '.cache', 'odradek-clients');
 if (options.record) process.env['RECORD'] = options['record-megabytes'] ?? '';
 if (options.all) {
@@ -65,8 +66,8 @@ async function runProgram(context, command, args = [], environment = {}) {
     DIRECTORY: context.directory,
     ...environment,
   };
-  await run(command, args, { cwd: here, env, timeoutMs: context.timeoutMs, onLine }).catch(
-    (error) => onLine(`FAILED ${context.suite} program: ${error.message}`),
+  await run(command, args, { env, timeoutMs: context.timeoutMs, onLine }).catch((error) =>
+    onLine(`FAILED ${context.suite} program: ${error.message}`),
   );
   if (!hasPassed) console.log(otherLines.slice(-60).join('\n'));
   return hasPassed;
@@ -120,7 +121,7 @@ async function prepare(cases) {
   ];
   for (const step of new Set(steps)) {
     const startMs = performance.now();
-    await run('bash', [join(here, 'prepare.sh'), step]);
+    await run('bash', ['prepare.sh', step]);
     console.log(`prepared ${step} (${Math.round((performance.now() - startMs) / 1000)} s)`);
   }
 }

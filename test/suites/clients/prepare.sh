@@ -6,6 +6,7 @@
 # The step kafka-VERSION downloads another release of Apache Kafka. A step returns quickly if its result is already in place.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+kafka=$here/../../support/kafka/kafka.sh
 export CLIENTS_CACHE=${CLIENTS_CACHE:-$HOME/.cache/odradek-clients}
 mkdir -p "$CLIENTS_CACHE"
 
@@ -34,7 +35,7 @@ shells() {
 
 java() {
   local libs
-  libs=$(bash "$here/java/kafka.sh" jars)
+  libs=$(bash "$kafka" jars)
   local classes=${libs%/*}-classes
   if ! cat "$here"/java/*.java | cmp -s - "$classes/compiled"; then
     mkdir -p "$classes"
@@ -149,7 +150,7 @@ examples() {
   cmp -s "$junit" "$kept/compiled" && return
   retry mvn -B -q dependency:copy -DoutputDirectory="$kept" \
     -Dartifact=org.junit.platform:junit-platform-console-standalone:1.13.4 >&2
-  javac -cp "$kept/*:$(bash "$here/java/kafka.sh" jars)" -d "$kept" "$junit"
+  javac -cp "$kept/*:$(bash "$kafka" jars)" -d "$kept" "$junit"
   cp "$junit" "$kept/compiled"
 }
 
@@ -159,7 +160,7 @@ flink() {
   local kept=$CLIENTS_CACHE/flink sources=$here/java/flink
   cat "$sources"/* | cmp -s - "$kept/compiled" && return
   retry mvn -B -q -f "$sources/pom.xml" dependency:copy-dependencies -DoutputDirectory="$kept" >&2
-  javac -Xlint:all,-processing,-classfile,-path -cp "$kept/*:$(bash "$here/java/kafka.sh" jars)" -d "$kept" "$sources/FlinkAvro.java"
+  javac -Xlint:all,-processing,-classfile,-path -cp "$kept/*:$(bash "$kafka" jars)" -d "$kept" "$sources/FlinkAvro.java"
   cat "$sources"/* >"$kept/compiled"
 }
 
@@ -175,7 +176,7 @@ avro() {
 
 for step in "$@"; do
   case $step in
-    kafka-*) KAFKA_VERSION=${step#kafka-} bash "$here/java/kafka.sh" jars >/dev/null ;;
+    kafka-*) KAFKA_VERSION=${step#kafka-} bash "$kafka" jars >/dev/null ;;
     *) "${step//-/_}" ;;
   esac
 done

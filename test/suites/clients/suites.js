@@ -1,18 +1,18 @@
 import { PREVIOUS_KAFKA, TIERED_KAFKA } from '../../support/kafka-releases.js';
-import { chaosSuites } from './chaos.js';
 import { runCheckersSuite } from './checkers.js';
-import { runClientMetricsSuite } from './client-metrics.js';
-import { runClusterKillSuite } from './cluster-kill.js';
-import { runCompletionSuite } from './completion.js';
-import { runConformanceSuite } from './conformance.js';
-import { runContainersSuite } from './containers.js';
-import { runEosSuite } from './eos-matrix.js';
-import { runFaultsSuite } from './faults.js';
-import { fetchWaitSuites } from './fetch-waits.js';
-import { runFilesSuite, runGoldenSuite } from './files.js';
-import { runGroupSuite } from './group-matrix.js';
-import { runHandoverSuite } from './handover.js';
-import { runHintsSuite } from './hints.js';
+import { runCompletionSuite } from './cli/completion.js';
+import { runClusterKillSuite } from './cluster/cluster-kill.js';
+import { runListenersSuite } from './cluster/listeners.js';
+import { runLocalClusterSuite } from './cluster/local-cluster.js';
+import { runNearReplicaSuite } from './cluster/near-replica.js';
+import { runMixedSuite, runRegisteredSuite } from './cluster/quorum.js';
+import { runCombinedSuite } from './cluster/quorum-combined.js';
+import { runDisksSuite } from './cluster/quorum-disks.js';
+import { runMovedSuite } from './cluster/quorum-moved.js';
+import { runReplicationToolsSuite } from './cluster/replication-tools.js';
+import { fetchWaitSuites } from './groups/fetch-waits.js';
+import { runGroupSuite } from './groups/group-matrix.js';
+import { quickRestartSuites } from './groups/quick-restart.js';
 import {
   cache,
   flinkProgram,
@@ -24,33 +24,33 @@ import {
   python,
   smallJavaProgram,
 } from './installed.js';
-import { runKerberosSuite } from './kerberos.js';
-import { runKerberosClientSuite } from './kerberos-client.js';
-import { runKillSuite } from './kill.js';
-import { runListenersSuite } from './listeners.js';
-import { runLocalClusterSuite } from './local-cluster.js';
-import { runNearReplicaSuite } from './near-replica.js';
 import { runOwnClientSuite } from './own-client/suite.js';
-import { runProtocSuite } from './protoc.js';
-import { quickRestartSuites } from './quick-restart.js';
-import { runMixedSuite, runRegisteredSuite } from './quorum.js';
-import { runCombinedSuite } from './quorum-combined.js';
-import { runDisksSuite } from './quorum-disks.js';
-import { runMovedSuite } from './quorum-moved.js';
-import { runReadySuite } from './ready.js';
-import { runReplicationToolsSuite } from './replication-tools.js';
-import { runRestSuite } from './rest.js';
-import { runSchemaRegistrySuite } from './schema-registry.js';
-import { runKerberosClusterSuite, runSecureClusterSuite } from './secure-cluster.js';
-import { runSecuritySuite } from './security.js';
-import { segmentEndSuites } from './segment-ends.js';
-import { runSendfileSuite } from './sendfile.js';
-import { shareHandoverSuite } from './share-handover.js';
-import { runStreamsSuite } from './streams.js';
-import { runStreamsGroupsSuite } from './streams-groups.js';
-import { runTestingSuite } from './testing.js';
-import { runTieredHandoverSuite, runTieredMixedSuite } from './tiered.js';
-import { runValuesSuite } from './values.js';
+import { runClientMetricsSuite } from './protocol/client-metrics.js';
+import { runConformanceSuite } from './protocol/conformance.js';
+import { runProtocSuite } from './schemas/protoc.js';
+import { runRestSuite } from './schemas/rest.js';
+import { runSchemaRegistrySuite } from './schemas/schema-registry.js';
+import { runValuesSuite } from './schemas/values.js';
+import { runKerberosSuite } from './security/kerberos.js';
+import { runKerberosClientSuite } from './security/kerberos-client.js';
+import { runKerberosClusterSuite, runSecureClusterSuite } from './security/secure-cluster.js';
+import { runSecuritySuite } from './security/security.js';
+import { runContainersSuite } from './storage/containers.js';
+import { runFilesSuite, runGoldenSuite } from './storage/files.js';
+import { runHandoverSuite } from './storage/handover.js';
+import { runKillSuite } from './storage/kill.js';
+import { segmentEndSuites } from './storage/segment-ends.js';
+import { runSendfileSuite } from './storage/sendfile.js';
+import { shareHandoverSuite } from './storage/share-handover.js';
+import { runTieredHandoverSuite, runTieredMixedSuite } from './storage/tiered.js';
+import { chaosSuites } from './testing/chaos.js';
+import { runFaultsSuite } from './testing/faults.js';
+import { runHintsSuite } from './testing/hints.js';
+import { runReadySuite } from './testing/ready.js';
+import { runTestingSuite } from './testing/testing.js';
+import { runEosSuite } from './transactions/eos-matrix.js';
+import { runStreamsSuite } from './transactions/streams.js';
+import { runStreamsGroupsSuite } from './transactions/streams-groups.js';
 
 /** Defines a consumer group suite for one client. `program` is called after the client has been installed. */
 function groupSuite(name, step, program) {

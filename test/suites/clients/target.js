@@ -78,7 +78,7 @@ async function kafkaCommand(dataDir, port, configs, listeners) {
   };
   const lines = Object.entries(properties).map(([key, value]) => `${key}=${value}\n`);
   writeFileSync(file, lines.join(''));
-  return ['bash', [join(here, 'java', 'kafka.sh'), 'server', file]];
+  return ['bash', [join(root, 'test/support/kafka/kafka.sh'), 'server', file]];
 }
 
 /** Formats a single node's directory for a release of Apache Kafka, with the storage tool of `kind`. */

@@ -20,7 +20,7 @@ import { findProgram } from '../../support/run.js';
 import { installFromDebian } from './servers/install.js';
 import { ServerProcess } from './servers/server-process.ts';
 
-const JAVA_FOLDER = fileURLToPath(new URL('../clients/java/', import.meta.url));
+const JAVA_FOLDER = fileURLToPath(new URL('../../support/kafka/', import.meta.url));
 const PACKAGE = 'org.apache.kafka.connect.';
 const STRING = { 'value.converter': `${PACKAGE}storage.StringConverter` };
 

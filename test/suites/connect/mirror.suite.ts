@@ -17,7 +17,7 @@ import { root, run } from '../../support/run.js';
 import { cacheDirectory } from './servers/install.js';
 import { ServerProcess } from './servers/server-process.ts';
 
-const KAFKA = join(root, 'test/suites/clients/java/kafka.sh');
+const KAFKA = join(root, 'test/support/kafka/kafka.sh');
 const RECORDS_PER_ROUND = 1000;
 const ROUNDS = 3;
 const POLL = { timeout: 2 * POLL_OPTIONS.timeout, interval: 250 };

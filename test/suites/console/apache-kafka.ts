@@ -10,7 +10,7 @@ import { freePort } from '../../support/free-port.js';
 import { CONNECT_KAFKA } from '../../support/kafka-releases.js';
 import { until } from '../../support/until.js';
 
-const KAFKA_SH = fileURLToPath(new URL('../clients/java/kafka.sh', import.meta.url));
+const KAFKA_SH = fileURLToPath(new URL('../../support/kafka/kafka.sh', import.meta.url));
 const PLAIN = 'org.apache.kafka.common.security.plain.PlainLoginModule required';
 const AS_ROOT = 'username="root" password="secret"';
 const START_TIMEOUT_MS = 300_000;

@@ -9,7 +9,7 @@ import { run } from '../../support/run.js';
 import { isHealthy, readOurs, withServices } from './compose.js';
 import { BASE_IMAGE } from './daemon.js';
 
-const jars = fileURLToPath(new URL('../clients/java/kafka.sh', import.meta.url));
+const jars = fileURLToPath(new URL('../../support/kafka/kafka.sh', import.meta.url));
 const APACHE = ['apache-1', 'apache-2'];
 const START_TIMEOUT_S = 240;
 const SERVER = ['--bootstrap-server', 'beside:9093'];

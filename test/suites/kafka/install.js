@@ -62,7 +62,7 @@ async function installRelease(version) {
   const pom = join(here, 'pom.xml');
   const jars = cacheDirectory(`jars-${version}`, [pom]);
   const build = cacheDirectory(`build-${version}`, [pom, ...sources]);
-  const output = await run('bash', [join(root, 'test/suites/clients/java/kafka.sh'), 'jars'], {
+  const output = await run('bash', [join(root, 'test/support/kafka/kafka.sh'), 'jars'], {
     env: { KAFKA_VERSION: version },
   });
   const libraries = [join(jars, '*'), output.trim().split('\n').at(-1)];

@@ -34,7 +34,7 @@
       <exclusions><exclusion><groupId>org.apache.directory.api</groupId><artifactId>*</artifactId></exclusion><exclusion><groupId>*</groupId><artifactId>bcprov-jdk15on</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>org.apache.directory.server</groupId><artifactId>apacheds-jdbm-partition</artifactId><version>2.0.0-M24</version>
       <exclusions><exclusion><groupId>org.apache.directory.api</groupId><artifactId>*</artifactId></exclusion><exclusion><groupId>*</groupId><artifactId>bcprov-jdk15on</artifactId></exclusion></exclusions></dependency>
-    <!-- The jars that these depend on come from test/suites/clients/java/pom.xml. -->
+    <!-- The jars that these depend on come from test/support/kafka/pom.xml. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-test-common-runtime</artifactId><version>${kafka.version}</version>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-test-common-internal-api</artifactId><version>${kafka.version}</version>

@@ -14,7 +14,7 @@ import { until, untilSucceeds } from '../../support/until.js';
 import { Program } from '../clients/program.js';
 import { launcher } from '../clients/target.js';
 
-export const kafkaScript = join(import.meta.dirname, '../clients/java/kafka.sh');
+export const kafkaScript = join(import.meta.dirname, '../../support/kafka/kafka.sh');
 export const run = promisify(execFile);
 export const TIMEOUT_MS = 20 * 60_000;
 

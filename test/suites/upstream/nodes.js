@@ -8,7 +8,7 @@ import { root, run } from '../../support/run.js';
 import { until } from '../../support/until.js';
 import { launcher, startTimeoutMs } from '../clients/target.js';
 
-const KAFKA_SH = join(root, 'test/suites/clients/java/kafka.sh');
+const KAFKA_SH = join(root, 'test/support/kafka/kafka.sh');
 const CLUSTER_ID = 'upstreamtestsupstreamg';
 const SERVER_TIMEOUT_MS = 60 * 60_000;
 

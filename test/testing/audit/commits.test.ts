@@ -1,4 +1,4 @@
-/** The audit's rules for commits and for lost output. test/suites/clients/mistakes.js runs them against real clients. */
+/** The audit's rules for commits and for lost output. test/suites/clients/testing/mistakes.js runs them against real clients. */
 import { describe, expect, it } from 'vitest';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { Audit } from '../../../src/testing/verdict/audit.ts';

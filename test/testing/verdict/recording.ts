@@ -1,6 +1,6 @@
 /**
  * A recorded check of a real client: what each run was asked to do, how it ended, and the report. Some runs also have
- * their traffic, as the audit's port has seen it. `test/suites/clients/record-verdicts.js` writes the files.
+ * their traffic, as the audit's port has seen it. `test/suites/clients/testing/record-verdicts.js` writes the files.
  */
 import { readFileSync } from 'node:fs';
 import { brotliDecompressSync } from 'node:zlib';

@@ -1,4 +1,4 @@
-/** Replays the recorded checks of the pairs in `test/suites/clients/verdicts.js`. A change of any verdict fails here. */
+/** Replays the recorded checks of the pairs in `test/suites/clients/testing/verdicts.js`. A change of any verdict fails here. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';

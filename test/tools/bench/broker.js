@@ -20,7 +20,7 @@ import { askBroker } from './wire.js';
 const here = fileURLToPath(new URL('.', import.meta.url));
 export const usualLauncher = join(here, '../../..', 'bin', 'odradek.js');
 const kafkaScript = join(here, 'kafka.sh');
-const log4jFile = join(here, '../../suites/clients/java/log4j2.yaml');
+const log4jFile = join(here, '../../support/kafka/log4j2.yaml');
 
 /** The JVM options that Apache Kafka's kafka-server-start.sh passes. */
 const KAFKA_JVM_OPTIONS = [

@@ -6,7 +6,7 @@
 #   kafka.sh tool CLASS ...  run a main class, such as a perf tool
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-clients=$here/../../suites/clients/java
+clients=$here/../../support/kafka
 command=${1:-}
 shift || true
 class_path=$(bash "$clients/kafka.sh" jars)

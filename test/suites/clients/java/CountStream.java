@@ -1,5 +1,5 @@
 // One instance of an exactly-once Kafka Streams application that counts the records of each key, for
-// test/suites/clients/streams.js. With the argument `streams` it uses the Streams rebalance protocol (KIP-1071), and
+// test/suites/clients/transactions/streams.js. With the argument `streams` it uses the Streams rebalance protocol (KIP-1071), and
 // otherwise the classic one.
 import java.io.BufferedReader;
 import java.io.InputStreamReader;

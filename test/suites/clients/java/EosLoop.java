@@ -1,4 +1,4 @@
-// One Java instance of the transactional loop in test/suites/clients/eos-matrix.js.
+// One Java instance of the transactional loop in test/suites/clients/transactions/eos-matrix.js.
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;

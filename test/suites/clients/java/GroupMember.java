@@ -1,4 +1,4 @@
-// A group member for test/suites/clients/group-matrix.js. The argument is an assignor of the classic protocol (range,
+// A group member for test/suites/clients/groups/group-matrix.js. The argument is an assignor of the classic protocol (range,
 // roundrobin, sticky, cooperative-sticky), or `consumer` for the KIP-848 protocol.
 import java.io.BufferedReader;
 import java.io.InputStreamReader;

@@ -1,4 +1,4 @@
-// Runs one stay of a data directory on one broker, between two moves (test/suites/clients/handover.js). Usage: `Handover STAY
+// Runs one stay of a data directory on one broker, between two moves (test/suites/clients/storage/handover.js). Usage: `Handover STAY
 // NAME…`. It first verifies the state that the previous stay wrote to a file, and completes the transactions that were
 // left open. It then adds records of all kinds, deletes and compacts segments, and commits group offsets. Finally it
 // leaves transactions open, and writes the state to a file for the next stay.

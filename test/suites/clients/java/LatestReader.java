@@ -1,4 +1,4 @@
-// Runs two members that start at the end of the log for each group type in the arguments, for test/suites/clients/ready.js.
+// Runs two members that start at the end of the log for each group type in the arguments, for test/suites/clients/testing/ready.js.
 import java.time.Duration;
 import java.util.List;
 import java.util.Properties;

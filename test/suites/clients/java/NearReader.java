@@ -1,4 +1,4 @@
-// Consumes TOPIC with client.rack set to RACK while brokers fail and restart, for test/suites/clients/near-replica.js.
+// Consumes TOPIC with client.rack set to RACK while brokers fail and restart, for test/suites/clients/cluster/near-replica.js.
 // python/near_reader.py is the librdkafka equivalent.
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -205,7 +205,7 @@ public final class ShareClient {
     }
 
     /**
-     * Runs one stay of a data directory on one broker (test/suites/clients/share-handover.js). The records that the previous
+     * Runs one stay of a data directory on one broker (test/suites/clients/storage/share-handover.js). The records that the previous
      * stay left must be redelivered with the delivery counts that it recorded. Of twelve new records, some are then
      * accepted, some released, and some still acquired when the broker stops.
      */

@@ -1,4 +1,4 @@
-// Runs steps on a tiered partition (test/suites/clients/tiered.js). Usage: `Tiered NAME STEP…`, where a step is one of:
+// Runs steps on a tiered partition (test/suites/clients/storage/tiered.js). Usage: `Tiered NAME STEP…`, where a step is one of:
 //
 //   create=1:2    create the topic with these replicas      write=N    add round N, and wait until it is tiered
 //   move=2:1      reassign it, and wait for the ISR         read=N     verify N rounds, from the first offset

@@ -3,7 +3,7 @@
 # resumes.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-tool() { JIT_LEVEL=1 bash "$here/kafka.sh" tool "$@"; }
+tool() { JIT_LEVEL=1 bash "$here/../../../support/kafka/kafka.sh" tool "$@"; }
 topics() { tool org.apache.kafka.tools.TopicCommand --bootstrap-server "$BOOTSTRAP" "$@"; }
 produce() { tool org.apache.kafka.tools.ConsoleProducer --bootstrap-server "$BOOTSTRAP" --reader-property parse.key=true "$@"; }
 consume() {

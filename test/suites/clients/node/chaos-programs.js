@@ -1,4 +1,4 @@
-// kafkajs programs with classic bugs, for test/suites/clients/chaos.js. The arguments are a program's name, and `buggy` or `fixed`.
+// kafkajs programs with classic bugs, for test/suites/clients/testing/chaos.js. The arguments are a program's name, and `buggy` or `fixed`.
 // Each program checks its own result, as a test would.
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';

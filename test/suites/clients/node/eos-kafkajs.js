@@ -1,4 +1,4 @@
-// One kafkajs instance of the transactional loop in test/suites/clients/eos-matrix.js. kafkajs neither sends the group
+// One kafkajs instance of the transactional loop in test/suites/clients/transactions/eos-matrix.js. kafkajs neither sends the group
 // generation in a transaction (KIP-447) nor requests stable offsets, so this program uses the older pattern of one
 // transactional id per input partition. A partition's new owner fences the previous one, and only then reads the
 // committed offset.

@@ -1,4 +1,4 @@
-// A kafkajs group member for test/suites/clients/group-matrix.js.
+// A kafkajs group member for test/suites/clients/groups/group-matrix.js.
 import { createInterface } from 'node:readline';
 import kafkajs from 'kafkajs';
 

@@ -1,4 +1,4 @@
-// The kafkajs programs of HIDDEN in ../reported-pairs.js. Usage: hidden-bugs.js NAME VERSION [regression]
+// The kafkajs programs of HIDDEN in ../testing/reported-pairs.js. Usage: hidden-bugs.js NAME VERSION [regression]
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { consume, isBuggy, kafka, name, runTests, send, until, version } from './pair-support.js';

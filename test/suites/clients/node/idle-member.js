@@ -1,4 +1,4 @@
-// A group member with its library's default settings, for test/suites/clients/fetch-waits.js. It runs until it is killed.
+// A group member with its library's default settings, for test/suites/clients/groups/fetch-waits.js. It runs until it is killed.
 const [library, address, topic, clientId] = process.argv.slice(2);
 const groupId = clientId;
 

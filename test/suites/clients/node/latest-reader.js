@@ -1,4 +1,4 @@
-// Runs two kafkajs members that start at the end of the log, for test/suites/clients/ready.js.
+// Runs two kafkajs members that start at the end of the log, for test/suites/clients/testing/ready.js.
 import kafkajs from 'kafkajs';
 
 const { Kafka, logLevel } = kafkajs;

@@ -1,4 +1,4 @@
-// What the kafkajs programs of ../reported-pairs.js share. Their usage: FILE NAME VERSION [regression]
+// What the kafkajs programs of ../testing/reported-pairs.js share. Their usage: FILE NAME VERSION [regression]
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';

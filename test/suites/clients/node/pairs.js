@@ -1,4 +1,4 @@
-// The kafkajs programs of ../verdicts.js. Usage: pairs.js NAME buggy|corrected
+// The kafkajs programs of ../testing/verdicts.js. Usage: pairs.js NAME buggy|corrected
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import kafkajs from 'kafkajs';

@@ -1,4 +1,4 @@
-// A kafkajs relay from orders to bills, for test/suites/clients/mistakes.js. The argument names its mistake, or is `none`.
+// A kafkajs relay from orders to bills, for test/suites/clients/testing/mistakes.js. The argument names its mistake, or is `none`.
 // It ends when it has handled the last of the ten records in both partitions.
 import { setTimeout as sleep } from 'node:timers/promises';
 import kafkajs from 'kafkajs';

@@ -1,4 +1,4 @@
-// The kafkajs programs of ../reported-pairs.js. Usage: reported.js NAME buggy|corrected [regression]
+// The kafkajs programs of ../testing/reported-pairs.js. Usage: reported.js NAME buggy|corrected [regression]
 import assert from 'node:assert/strict';
 import { consume, isBuggy, name, runTests, send, until } from './pair-support.js';
 

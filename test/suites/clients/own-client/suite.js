@@ -7,14 +7,14 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { until } from '../../../support/until.js';
-import { Node, newNodes } from '../cluster-kill.js';
-import { checkCopied } from '../copy-history.js';
-import { runCase } from '../quorum.js';
+import { Node, newNodes } from '../cluster/cluster-kill.js';
+import { runCase } from '../cluster/quorum.js';
+import { checkCopied } from '../transactions/copy-history.js';
 
 const run = promisify(execFile);
 const KILLS = Number(process.env['KILLS'] ?? 1);
 const PROGRESS_TIMEOUT_MS = 180_000;
-const JAVA_FOLDER = join(import.meta.dirname, '..', 'java');
+const JAVA_FOLDER = join(import.meta.dirname, '../../../support/kafka');
 const CONFIGS = {
   'offsets.topic.num.partitions': 3,
   'offsets.topic.replication.factor': 3,

@@ -9,7 +9,7 @@ import { cooperativeStickyAssignor } from '../../../../dist/client/group/sticky-
 import { Producer } from '../../../../dist/client/producer/producer.js';
 import { AbortableTransactionError } from '../../../../dist/client/producer/producer-types.js';
 import { withRetries } from '../../../../dist/client/retries.js';
-import { GroupHistory } from '../group-history.js';
+import { GroupHistory } from '../groups/group-history.js';
 
 const PARTITIONS = [0, 1, 2];
 const RETRY_MS = 180_000;

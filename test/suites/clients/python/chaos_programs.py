@@ -1,4 +1,4 @@
-"""librdkafka programs with classic bugs, for test/suites/clients/chaos.js.
+"""librdkafka programs with classic bugs, for test/suites/clients/testing/chaos.js.
 
 The arguments are a program's name, and `buggy` or `fixed`. Each program checks its own result, as a test would.
 """

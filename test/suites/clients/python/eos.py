@@ -1,4 +1,4 @@
-"""One librdkafka instance of the transactional loop in test/suites/clients/eos-matrix.js."""
+"""One librdkafka instance of the transactional loop in test/suites/clients/transactions/eos-matrix.js."""
 import os
 import sys
 import time

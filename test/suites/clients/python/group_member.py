@@ -1,4 +1,4 @@
-"""Shared code of the Python group members: the line protocol of test/suites/clients/group-matrix.js, and uncommitted offsets."""
+"""Shared code of the Python group members: the line protocol of test/suites/clients/groups/group-matrix.js, and uncommitted offsets."""
 import faulthandler
 import logging
 import os

@@ -1,4 +1,4 @@
-"""The Python programs of HIDDEN in ../reported-pairs.js. Usage: hidden_bugs.py NAME VERSION [regression]"""
+"""The Python programs of HIDDEN in ../testing/reported-pairs.js. Usage: hidden_bugs.py NAME VERSION [regression]"""
 import asyncio
 import json
 import threading

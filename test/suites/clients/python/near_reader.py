@@ -1,4 +1,4 @@
-"""Consumes TOPIC with client.rack set to RACK while brokers fail and restart, for test/suites/clients/near-replica.js.
+"""Consumes TOPIC with client.rack set to RACK while brokers fail and restart, for test/suites/clients/cluster/near-replica.js.
 
 Each value is a number that exceeds the previous one in its partition by PARTITIONS. Prints `read N` as it makes
 progress. A line `N` on stdin gives the total, and the program exits when it has read that many.

@@ -1,4 +1,4 @@
-"""What the Python programs of ../reported-pairs.js share. Their usage: FILE NAME VERSION [regression]"""
+"""What the Python programs of ../testing/reported-pairs.js share. Their usage: FILE NAME VERSION [regression]"""
 import asyncio
 import json
 import os

@@ -1,4 +1,4 @@
-"""The Python programs of ../verdicts.js. Usage: pairs.py NAME buggy|corrected"""
+"""The Python programs of ../testing/verdicts.js. Usage: pairs.py NAME buggy|corrected"""
 import os
 import sys
 import time

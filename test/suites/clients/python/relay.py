@@ -1,4 +1,4 @@
-"""A librdkafka relay from orders to bills, for test/suites/clients/mistakes.js.
+"""A librdkafka relay from orders to bills, for test/suites/clients/testing/mistakes.js.
 
 The first argument names its mistake, or is `none`. Further arguments are consumer settings, as NAME=VALUE.
 It ends when it has handled the last of the ten records in both partitions.

@@ -1,4 +1,4 @@
-"""The Python programs of ../reported-pairs.js. Usage: reported.py NAME buggy|corrected [regression]"""
+"""The Python programs of ../testing/reported-pairs.js. Usage: reported.py NAME buggy|corrected [regression]"""
 import asyncio
 import json
 import threading

@@ -27,7 +27,7 @@ export type WorkerProcess = RestClient & {
   processIds(): Promise<{ jvm: number; worker: number }>;
 };
 
-const JAVA_FOLDER = join(root, 'test/suites/clients/java');
+const JAVA_FOLDER = join(root, 'test/support/kafka');
 const JSON_CONVERTER = 'org.apache.kafka.connect.json.JsonConverter';
 
 /** The worker ends with the test. */

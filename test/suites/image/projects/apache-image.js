@@ -21,7 +21,7 @@ const VOLUMES = '/etc/kafka/secrets /var/lib/kafka/data /mnt/shared/config';
 
 export async function buildApacheImage() {
   if ((await run('docker', ['images', '--quiet', APACHE_IMAGE])).trim() !== '') return;
-  const jars = join(root, 'test/suites/clients/java/kafka.sh');
+  const jars = join(root, 'test/support/kafka/kafka.sh');
   const classPath = await run('bash', [jars, 'jars'], { env: { KAFKA_VERSION: PREVIOUS_KAFKA } });
   const home = dirname(dirname(realpathSync(findProgram('java'))));
   // Debian links single files to /etc, and some of its links lead nowhere.

@@ -11,7 +11,7 @@ import (
 	"odradek/clients/members"
 )
 
-// eosInstance runs one instance of the transactional loop in test/suites/clients/eos-matrix.js.
+// eosInstance runs one instance of the transactional loop in test/suites/clients/transactions/eos-matrix.js.
 func eosInstance() error {
 	ctx := context.Background()
 	session, err := kgo.NewGroupTransactSession(

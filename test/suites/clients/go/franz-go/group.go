@@ -43,7 +43,7 @@ func protocolOptions(protocol string) []kgo.Opt {
 	return []kgo.Opt{kgo.SessionTimeout(members.SessionTimeout), kgo.HeartbeatInterval(members.HeartbeatInterval)}
 }
 
-// groupMember runs a group member for test/suites/clients/group-matrix.js.
+// groupMember runs a group member for test/suites/clients/groups/group-matrix.js.
 func groupMember() error {
 	ctx := members.UntilLeave()
 	progress := &members.Progress{}

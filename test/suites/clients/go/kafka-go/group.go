@@ -12,7 +12,7 @@ import (
 	"odradek/clients/members"
 )
 
-// groupMember runs a group member for test/suites/clients/group-matrix.js. It uses ConsumerGroup and its generations
+// groupMember runs a group member for test/suites/clients/groups/group-matrix.js. It uses ConsumerGroup and its generations
 // directly, because a Reader can commit records from an earlier generation in its current one.
 func groupMember() error {
 	ctx := members.UntilLeave()

@@ -1,4 +1,4 @@
-// Package members has the shared code of the Go group members: the line protocol of test/suites/clients/group-matrix.js, and
+// Package members has the shared code of the Go group members: the line protocol of test/suites/clients/groups/group-matrix.js, and
 // the tracking of uncommitted offsets.
 package members
 

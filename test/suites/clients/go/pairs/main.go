@@ -1,4 +1,4 @@
-// The Go programs of ../../verdicts.js. Usage: pairs NAME buggy|corrected
+// The Go programs of ../../testing/verdicts.js. Usage: pairs NAME buggy|corrected
 package main
 
 import (

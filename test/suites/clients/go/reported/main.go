@@ -1,4 +1,4 @@
-// The Go programs of ../../reported-pairs.js. Usage: reported NAME VERSION [regression]
+// The Go programs of ../../testing/reported-pairs.js. Usage: reported NAME VERSION [regression]
 package main
 
 import (

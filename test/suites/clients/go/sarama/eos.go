@@ -12,7 +12,7 @@ import (
 	"odradek/clients/members"
 )
 
-// eosInstance is one instance of the transactional loop in test/suites/clients/eos-matrix.js. The member's claims take turns
+// eosInstance is one instance of the transactional loop in test/suites/clients/transactions/eos-matrix.js. The member's claims take turns
 // on one producer. A failure ends the claims, and the next group session resumes from the committed offsets.
 type eosInstance struct {
 	producer sarama.AsyncProducer

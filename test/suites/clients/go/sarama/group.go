@@ -8,7 +8,7 @@ import (
 	"odradek/clients/members"
 )
 
-// groupMember is a group member for test/suites/clients/group-matrix.js.
+// groupMember is a group member for test/suites/clients/groups/group-matrix.js.
 type groupMember struct {
 	admin    sarama.ClusterAdmin
 	progress *members.Progress

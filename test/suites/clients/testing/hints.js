@@ -1,0 +1,77 @@
+// Checks the hints of `odradek run` and of failure reports with the libraries that the unit tests lack.
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { root, run } from '../../../support/run.js';
+import { until } from '../../../support/until.js';
+import { runCase } from '../cluster/quorum.js';
+import { go, python } from '../installed.js';
+import { Program } from '../program.js';
+
+const KAFKAS_RESPONSES = ['--strict', '--short-waits'];
+const timeoutMs = 120_000;
+
+/** Each call's name in the line, or null if it succeeds on Apache Kafka 4.4.0. */
+const CALLS = {
+  'kafka-go-writer': "kafka-go's WriteMessages",
+  'kafka-go-group': "kafka-go's Reader with a GroupID",
+  'kafka-go-offsets': "kafka-go's Client.OffsetFetch",
+  'kafka-go-dial-leader': null,
+  'sarama-producer': null,
+  'franz-go-producer': null,
+  'aiokafka-offsets': "aiokafka's list_consumer_group_offsets()",
+  'aiokafka-consumer': null,
+  'kafka-python-offsets': "kafka-python's list_group_offsets()",
+  'kafka-python-consumer': null,
+  'confluent-producer': null,
+};
+
+/** `readers` are the programs of ready.js, whose members start at the end of the log. */
+export async function runHintsSuite(context, readers) {
+  const isSelected = (name) => new RegExp(context.pattern).test(name);
+  for (const [call, name] of Object.entries(CALLS).filter(([it]) => isSelected(it)))
+    await runCase(context, call, () => checkCall(call, name));
+  for (const reader of readers.filter(([it]) => isSelected(`${it}-skips`)))
+    await runCase(context, `${reader[0]}-skips`, () => checkSkips(reader));
+}
+
+function runCall(call, options, exitCode) {
+  const isGo = /^(?:kafka-go|sarama|franz-go)-/.test(call);
+  const command = isGo ? [go('first-calls')] : [python(), 'python/first_calls.py'];
+  const args = [join(root, 'bin', 'odradek.js'), 'run', ...options, '--', ...command, call];
+  return run(process.execPath, args, { exitCode, timeoutMs });
+}
+
+async function checkCall(call, name) {
+  const output = await runCall(call, [], 0);
+  if (name === null) {
+    assert.doesNotMatch(output, /^odradek:/m);
+    return;
+  }
+  assert.ok(output.includes(`used ${name}`), output);
+  await runCall(call, KAFKAS_RESPONSES, 1);
+  const topicOption = /--topic \w+/.exec(output)?.[0].split(' ');
+  if (topicOption !== undefined) await runCall(call, [...KAFKAS_RESPONSES, ...topicOption], 0);
+}
+
+/** Each group has one topic with its own name, and a record from before its members start. */
+async function checkSkips([client, [command, args], types]) {
+  const { startTestBroker } = await import('../../../../dist/testing/index.js');
+  const groups = types.map((type) => `${client}-${type}`);
+  const topics = Object.fromEntries(groups.map((it) => [it, { records: [{ value: 'a' }] }]));
+  const kafka = await startTestBroker({ topics });
+  const environment = { BOOTSTRAP: kafka.bootstrapServers };
+  const program = new Program(client, [command, [...args, ...types]], environment, () => false);
+  try {
+    // A report names three groups and counts the others.
+    const skipCount = () => {
+      const lines = kafka.report().match(/^.* skipped offset 0, .*$/gm) ?? [];
+      return lines.length + Number(/and (\d+) more like this/.exec(lines.at(-1))?.[1] ?? 0);
+    };
+    const wanted = () => `a line for each of ${groups}: ${kafka.report()}`;
+    await until(wanted, timeoutMs, () => skipCount() === groups.length);
+    assert.doesNotMatch(kafka.report(), /the last response/);
+  } finally {
+    await program.kill();
+    await kafka.stop();
+  }
+}
