@@ -1,10 +1,12 @@
-/** Type-checks the code samples of the README and of the guides for testing and Connect against the built package. */
+/** Type-checks the code samples of the README and of the pages on testing and Connect against the built package. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { buildProgram } from '../cli/program-process.ts';
 import { codeBlocksOf, pages, root } from './pages.ts';
+
+const CHECKED_PAGES = /^(?:README|docs\/(?:testing\/|connect\/|reference\/(?:check|entry-points)))/;
 
 /** The names that a sample may use without declaring them. */
 const GLOBALS = `
@@ -33,7 +35,7 @@ it('the TypeScript samples compile', () => {
   const directory = mkdtempSync(join(root, 'dist', 'samples-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const files = ['globals.d.ts'];
-  for (const page of pages.filter((it) => /^(?:README|docs\/(?:testing|connect)\/)/.test(it))) {
+  for (const page of pages.filter((it) => CHECKED_PAGES.test(it))) {
     mkdirSync(join(directory, page), { recursive: true });
     for (const { code, line } of codeBlocksOf(page).filter((it) => it.language === 'ts')) {
       files.push(`${page}/${line}.mts`);
