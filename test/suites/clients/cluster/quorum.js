@@ -199,7 +199,7 @@ class Registered {
     this.theirs = await cluster.addNode(2, 'kafka', 'broker', quickSessions);
     await cluster.formatAll();
     for (const node of [...cluster.controllers, this.ours]) node.start();
-    // Kafka's broker forgets the voters if the first leader's records are truncated (`docs/operating/clusters.md`).
+    // Kafka's broker forgets the voters if the first leader's records are truncated (`docs/operating/moving-data.md`).
     // Odradek need not wait.
     await cluster.firstCommit();
     this.theirs.start();
