@@ -36,6 +36,7 @@ export const LAYERS: Record<string, readonly string[]> = {
   http: [...PURE, 'platform'],
   client: [...PURE, 'platform', 'http'],
   s3: ['base', 'platform', 'http'],
+  interpreter: ['base', 'platform'],
 
   'schema/core': ['base'],
   schema: ['base', 'platform', 'http', 'schema/core'],
@@ -99,7 +100,7 @@ export const LAYERS: Record<string, readonly string[]> = {
   containers: [
     ...[...SHARED, ...SCHEMAS, ...BROKER, 'services', 'install', 'start', 'testing'],
     ...['connect/data', 'connect/core', 'connect', 'connect/start'],
-    ...['schema-registry/start', 'rest', 'rest/start', 'console'],
+    ...['schema-registry/start', 'rest', 'rest/start', 'console', 'interpreter'],
   ],
   cli: [
     ...['containers', 'csv', 'sql', 'mirror', 'install'],

@@ -1,11 +1,12 @@
 /** The ways in which a replaced container fails. */
 import { UserError } from '../base/user-error.ts';
+import { RefusalError } from '../interpreter/errors.ts';
 
-/** A container or a command needs what only a real container has. The message completes "because …". */
-export class NeedsDockerError extends UserError {}
+/** A container or a command needs what only a real container has. That includes whatever the interpreter refuses. */
+export { RefusalError as NeedsDockerError };
 
 /** A server has rejected a setting. The real image gets a try if there is a daemon, but may reject it too. */
-export class RejectedSettingError extends NeedsDockerError {}
+export class RejectedSettingError extends RefusalError {}
 
 /** A port of the host cannot be bound. */
 export class PublishError extends UserError {}

@@ -1,8 +1,10 @@
 /** A service's files. A mounted file of the host is read on first use, and every change stays in memory. */
 import { existsSync, readdirSync, readFileSync, realpathSync, type Stats, statSync } from 'node:fs';
 import { join, posix, sep } from 'node:path';
+import { FILES_BYTES_MAX } from '../../interpreter/limits.ts';
+import type { Mode } from '../../interpreter/machine.ts';
 import { NeedsDockerError } from '../errors.ts';
-import { FILES_BYTES_MAX, MemoryFiles, type Mode, modeFrom } from '../image/memory-files.ts';
+import { MemoryFiles, modeFrom } from '../image/memory-files.ts';
 import type { ComposeMount } from './file/service.ts';
 
 const LISTED_FILES_MAX = 50_000;

@@ -1,13 +1,13 @@
 /** Decides what stands for each service of a Compose project. */
 
 import { join } from 'node:path';
+import { anyOf } from '../../base/text/any-of.ts';
 import { UserError } from '../../base/user-error.ts';
 import { listUserDirectory } from '../../platform/files/user-file.ts';
 import { pathWord } from '../../platform/process/shell-word.ts';
 import { containerRole } from '../image/container-role.ts';
 import { aliasAdvice, DECLARE_OWN_IMAGE } from '../image/image-aliases.ts';
 import { findUtilityImage, splitReference } from '../image/images.ts';
-import { anyOf } from '../shell/patterns.ts';
 import { type ComposeProject, readProject } from './file/project.ts';
 import type { ComposeService } from './file/service.ts';
 import { shownPath } from './file/yaml-value.ts';

@@ -5,12 +5,12 @@
  */
 import { createHash } from 'node:crypto';
 import { basename, resolve } from 'node:path/posix';
+import { anyOf } from '../../base/text/any-of.ts';
+import { durationMsOf, print } from '../../interpreter/utilities.ts';
 import { sleep, waitAtMost, yieldToEventLoop } from '../../platform/timers.ts';
 import { NeedsDockerError } from '../errors.ts';
 import { methodOf } from '../shell/http-clients.ts';
-import { anyOf } from '../shell/patterns.ts';
 import type { Process, Program, Supervisor } from '../shell/process.ts';
-import { durationMsOf, print } from '../shell/utilities.ts';
 import type { MountedFiles } from './mounted-files.ts';
 import { STARTS_SERVER } from './roles.ts';
 import type { ScriptTopics } from './script-topics.ts';

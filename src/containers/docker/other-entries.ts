@@ -2,8 +2,8 @@
 
 import { type Dirent, readdirSync, statSync } from 'node:fs';
 import { basename, join, posix } from 'node:path';
+import { anyOf } from '../../base/text/any-of.ts';
 import { isWithin } from '../../platform/files/path-containment.ts';
-import { anyOf } from '../shell/patterns.ts';
 import { isBelow } from './kafka-data.ts';
 
 /** A directory with one of these entries holds data, even if no service names it. */

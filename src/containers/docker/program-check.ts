@@ -5,10 +5,10 @@
 import { posix } from 'node:path';
 import type * as Bash from 'unbash';
 import { forEachChild, parse } from 'unbash';
+import { anyOf } from '../../base/text/any-of.ts';
 import type { ComposeService } from '../compose/file/service.ts';
 import { MountedFiles } from '../compose/mounted-files.ts';
 import { REDPANDA_ENTRY_POINT } from '../image/images.ts';
-import { anyOf } from '../shell/patterns.ts';
 import type { ToolSyntax } from '../shell/tool-syntax.ts';
 
 type Words = readonly string[];

@@ -4,14 +4,12 @@ import type * as Tar from 'tar';
 import { loadPackage } from '../../base/load-package.ts';
 import { decodeText } from '../../base/text/decode-text.ts';
 import { UserError } from '../../base/user-error.ts';
+import { FILES_BYTES_MAX } from '../../interpreter/limits.ts';
+import type { Mode } from '../../interpreter/machine.ts';
 import { NeedsDockerError } from '../errors.ts';
 import type { ContainerFiles, Mount } from './container-files.ts';
 
-export const FILES_BYTES_MAX: number = 256 * 2 ** 20;
 const BLOCK_BYTES = 512;
-
-/** Whether a file can be executed. A script has created a `new` one, which is plain unless it replaces a file of the image. */
-export type Mode = 'executable' | 'plain' | 'new';
 
 /** Files have no owners here, so the permission of any user counts. */
 export function modeFrom(bits: number): Mode {

@@ -2,10 +2,12 @@
  * The steps of `/etc/kafka/docker/run` in Apache's images. Quarkus Dev Services call them one by one, to pass options to the
  * executable of `apache/kafka-native`.
  */
+
+import { unsupported } from '../../interpreter/process.ts';
 import { DEFAULT_CLUSTER_ID } from '../image/data-volumes.ts';
 import { type Image, splitReference } from '../image/images.ts';
 import type { Machine, Properties } from './machine.ts';
-import { type Process, unsupported } from './process.ts';
+import type { Process } from './process.ts';
 
 export const NATIVE_KAFKA = '/opt/kafka/kafka.Kafka';
 

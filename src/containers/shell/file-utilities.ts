@@ -2,7 +2,6 @@
 import { randomUUID } from 'node:crypto';
 import { basename, dirname, resolve } from 'node:path/posix';
 import { UserError } from '../../base/user-error.ts';
-import { sleep } from '../../platform/timers.ts';
 import {
   checkAncestors,
   checkParent,
@@ -10,11 +9,12 @@ import {
   isDirectory,
   makeDirectory,
   openOutput,
-} from './files.ts';
-import { mayHaveImageDirectory, mayMatchImageFile } from './image-files.ts';
-import { pace } from './limits.ts';
-import { type Process, type Program, readFile, reportingErrors, unsupported } from './process.ts';
-import { matchArgs, print } from './utilities.ts';
+} from '../../interpreter/files.ts';
+import { pace } from '../../interpreter/limits.ts';
+import { readFile, reportingErrors, unsupported } from '../../interpreter/process.ts';
+import { matchArgs, print } from '../../interpreter/utilities.ts';
+import { sleep } from '../../platform/timers.ts';
+import type { Process, Program } from './process.ts';
 
 type Args = readonly string[];
 
@@ -171,7 +171,7 @@ function removeFiles(root: string, paths: Args, process: Process): void {
 }
 
 function list(args: Args, process: Process): number {
-  const { files } = process.machine;
+  const { files, system } = process.machine;
   const { operands } = splitArgs('ls', args, /^1*$/, 0);
   const pathOf = (name: string = ''): string => resolve(process.directory, name);
   if (operands.length > 0 && operands.every((it) => files.has(pathOf(it))))
@@ -181,9 +181,8 @@ function list(args: Args, process: Process): number {
     .filter((it) => it.startsWith(prefix))
     .map((it) => it.slice(prefix.length).split('/')[0]!);
   const path = pathOf(operands[0]);
-  const isEmpty = files.hasDirectory(path) && !mayHaveImageDirectory(path, process);
-  const isKnown =
-    (names.length > 0 || isEmpty) && !mayMatchImageFile(operands[0] ?? '', () => true, process);
+  const isEmpty = files.hasDirectory(path) && !system.mayHaveDirectory(path);
+  const isKnown = (names.length > 0 || isEmpty) && !system.mayMatchFile(path, () => true);
   if (operands.length > 1 || operands[0] === '' || !isKnown)
     throw unsupported(['ls', ...args].join(' '));
   return print([...new Set(names)].filter((it) => !it.startsWith('.')).sort(), process);

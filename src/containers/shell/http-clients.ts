@@ -3,9 +3,10 @@ import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
 import { basename } from 'node:path/posix';
 import { type ParseArgsConfig, parseArgs } from 'node:util';
-import { openOutput } from './files.ts';
-import { findEndpoint, type Process, readFile, unsupported } from './process.ts';
-import { unescaped } from './utilities.ts';
+import { openOutput } from '../../interpreter/files.ts';
+import { readFile, unsupported } from '../../interpreter/process.ts';
+import { unescaped } from '../../interpreter/utilities.ts';
+import { findEndpoint, type Process } from './process.ts';
 
 type Args = readonly string[];
 type Request = {

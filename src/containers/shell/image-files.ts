@@ -1,8 +1,15 @@
-/** What is known about the files of the real images, which a container does not have here. */
-import { dirname, resolve } from 'node:path/posix';
+/** What the interpreter is told about the real images, whose files a container does not have here. */
+import { dirname } from 'node:path/posix';
+import { anyOf } from '../../base/text/any-of.ts';
+import type { RealSystem } from '../../interpreter/machine.ts';
+import { unsupported } from '../../interpreter/process.ts';
 import { CONFLUENT_HOME, splitReference, workingDirectoryOf } from '../image/images.ts';
-import { anyOf } from './patterns.ts';
-import type { Process } from './process.ts';
+import { isNativeImage, NATIVE_KAFKA } from './apache-image.ts';
+import type { Machine } from './machine.ts';
+import { isListening } from './process.ts';
+import { accountOf } from './user-id.ts';
+
+type Container = Pick<Machine, 'files' | 'image' | 'user' | 'tools' | 'resolve'>;
 
 /** The directories in which the images have too many files to name. */
 const FULL_DIRECTORY = anyOf(
@@ -31,9 +38,25 @@ const IMAGE_TREE = anyOf(
 /** The images for scripts that have only the usual directories. */
 const BASE_IMAGE = /(?:^|\/)(?:alpine|bash|busybox|curl|debian|ubuntu|cp-[\w-]+)$/;
 
-/** Returns whether the real container may have a directory at `path`, or below it, that is not known here. */
-export function mayHaveImageDirectory(path: string, { machine }: Process): boolean {
-  const { files, image } = machine;
+/** Directories of the images, in which no file needs to have been copied. */
+const IMAGE_DIRECTORY =
+  /^\/(?:tmp|etc\/kafka\/secrets|(?:usr\/)?bin|opt\/(?:bitnami\/)?kafka(?:\/bin)?)?$/;
+
+export function realSystemOf(machine: Container): RealSystem {
+  return {
+    account: () => accountOf(machine),
+    hasDirectory: (path) => IMAGE_DIRECTORY.test(path),
+    mayHaveDirectory: (path) => mayHaveDirectory(path, machine),
+    mayMatchFile: (directory, matches) => mayMatchFile(directory, matches, machine),
+    holdsFileTest: (operator, path) => holdsFileTest(operator, path, machine),
+    // Redpanda's start script polls a file that the real image already has.
+    hasPlaceholder: (path) => path.startsWith('/etc/redpanda/'),
+    mayHaveProgram: (name) => /^(?:confluent-hub|(?:kafka|connect|zookeeper)-.*)$/.test(name),
+    isListening: (host, port) => isListening(host, port, { machine }),
+  };
+}
+
+function mayHaveDirectory(path: string, { files, image }: Container): boolean {
   if (files.hasMountBelow(path)) return true;
   // Docker creates a missing source of a mount, so only the directories in it can be missing.
   if (files.isOnHost(path)) return !files.isOnHost(dirname(path)) && !files.hasDirectory(path);
@@ -49,16 +72,26 @@ export function mayHaveImageDirectory(path: string, { machine }: Process): boole
   return !isKnown && !path.startsWith('/tmp/');
 }
 
-/** Returns whether the real image may have a file in `directory` whose name `matches`. */
-export function mayMatchImageFile(
-  directory: string,
+function mayMatchFile(
+  path: string,
   matches: (name: string) => boolean,
-  process: Process,
+  { files }: Container,
 ): boolean {
-  const path = resolve(process.directory, directory);
-  if (process.machine.files.isMounted(path)) return false;
+  if (files.isMounted(path)) return false;
   const names = TYPICAL_NAMES.find(([it]) => it.test(path))?.[1].split(' ') ?? [];
   return FULL_DIRECTORY.test(path) || names.some(matches);
+}
+
+function holdsFileTest(operator: string, path: string, { tools, image }: Container): boolean {
+  if (path === NATIVE_KAFKA && image.vendor === 'apache')
+    return isNativeImage(image) && operator !== '-d';
+  const [, place, tool = ''] = /^\/opt\/(bitnami\/)?kafka\/bin\/(.+)\.sh$/.exec(path) ?? [];
+  if (tools.kafkaToolNames.includes(tool))
+    return (place ? /^(?:bitnami|soldevelo)/ : /^(?:apache|wurstmeister)/).test(image.vendor);
+  // The real image may have this file.
+  if (/\/bin\/|^\/opt\/(?!.*testcontainers)|^\/etc\/\w+\/docker\//.test(path))
+    throw unsupported(`test ${operator} ${path}`);
+  return false;
 }
 
 /** Returns whether a file that a script has written may have replaced an executable one, whose mode it then keeps. */

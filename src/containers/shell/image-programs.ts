@@ -6,6 +6,8 @@
 import { randomBytes } from 'node:crypto';
 import { basename, resolve } from 'node:path/posix';
 import { parseProperties } from '../../base/text/properties.ts';
+import { unsupported } from '../../interpreter/process.ts';
+import { matchArgs } from '../../interpreter/utilities.ts';
 import { DEFAULT_PORT } from '../../protocol/config/endpoints.ts';
 import { NeedsDockerError } from '../errors.ts';
 import { KAFKA_ENTRY_POINT, REDPANDA_ENTRY_POINT } from '../image/images.ts';
@@ -14,14 +16,13 @@ import { parseZookeeperConnect } from '../image/server-list.ts';
 import { isNativeImage, NATIVE_KAFKA, runNativeKafka } from './apache-image.ts';
 import { kcat } from './kcat.ts';
 import type { ServerCall, Startup } from './machine.ts';
-import { isListening, type Process, type Program, unsupported } from './process.ts';
+import { isListening, type Process, type Program } from './process.ts';
 import { runRpkAdmin } from './rpk-admin.ts';
 import { createRpkUser } from './rpk-login.ts';
 import { SCHEMA_PRODUCERS } from './schema-producers.ts';
 import { parseScramUsers } from './scram-users.ts';
 import { ownListeners, runKafkaTool, runRpkTool } from './tools.ts';
 import { id } from './user-id.ts';
-import { matchArgs } from './utilities.ts';
 
 const CONFLUENT = '/etc/confluent/docker';
 const POLL_MS = 100;

@@ -2,11 +2,12 @@
 import { parseArgs } from 'node:util';
 import { decodeText } from '../../base/text/decode-text.ts';
 import { UserError } from '../../base/user-error.ts';
+import { readFile, unsupported } from '../../interpreter/process.ts';
 import { hostAndPortText } from '../../protocol/config/endpoints.ts';
 import { jaasConfigText } from '../../protocol/sasl/jaas.ts';
 import { PLAIN_MODULE, SCRAM_MODULE } from '../../protocol/sasl/login-modules.ts';
 import { parseServers } from '../image/server-list.ts';
-import { type Process, readFile, unsupported } from './process.ts';
+import type { Process } from './process.ts';
 import { runOdradek, toolFileName, untilReachable } from './tools.ts';
 
 type Mode = keyof typeof MODE_OPTIONS;

@@ -1,5 +1,5 @@
 /** A container as its commands see it. Nothing here is the host's. */
-import type { SyntaxNode } from 'unbash';
+import type * as Interpreter from '../../interpreter/machine.ts';
 import type { HostAndPort } from '../../protocol/config/endpoints.ts';
 import type { Launch } from '../../start/launch.ts';
 import type { Image, ServiceKind } from '../image/images.ts';
@@ -42,17 +42,12 @@ export type Endpoint = {
 /** The method of `StackNetwork` that lists the routes. */
 export type RouteTable = 'routesOf' | 'toolRoutesOf';
 
-export type Machine = {
+export type Machine = Omit<Interpreter.Machine, 'files'> & {
   readonly image: Image;
-  readonly hostName: string;
-  /** The container's IP address. */
-  readonly address: string;
   /** Docker's `USER[:GROUP]`, or empty for that of the image. */
   readonly user: string;
   readonly files: MemoryFiles;
   readonly tools: ToolSyntax;
-  /** Returns the container's ports on which a server listens. */
-  openPorts(): readonly number[];
   resolve(host: string, port: number): Endpoint | 'closed' | 'unknown';
   /** Returns whether `host` is a running container whose server is not ready yet. */
   isStarting(host: string): boolean;
@@ -87,23 +82,9 @@ export type ServerCall = {
   readonly advertised?: string | null;
 };
 
-/** What a script is about to do. */
-export type Step =
-  | { readonly kind: 'command'; readonly words: readonly string[] }
-  /** A node is run or expanded. A whole word is reported only for its braces. */
-  | { readonly kind: 'syntax'; readonly node: SyntaxNode }
-  /** The result of a command depends on a path that only the real image could have. */
-  | { readonly kind: 'image-path'; readonly command: string; readonly path: string };
-
 /** What only the container's main process can do. */
-export type Startup = {
+export type Startup = Interpreter.Startup & {
   /** Runs the image's server until the container stops. */
   runServer(call: ServerCall): Promise<void>;
-  /** Opens a port that leads to another container until `signal` is aborted. */
-  forward(port: number, target: HostAndPort, signal: AbortSignal): Promise<void>;
-  /** May end the script with a `NeedsDockerError`. */
-  onStep(step: Step): void;
   format(clusterId: string): void;
-  /** Sleeps. A short sleep ends when a file is copied in, because that is what start scripts poll for. */
-  idle(durationMs: number): Promise<void>;
 };

@@ -2,10 +2,10 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { UserError } from '../../base/user-error.ts';
+import { matchArgs } from '../../interpreter/utilities.ts';
 import { sleep } from '../../platform/timers.ts';
 import { curl, wget } from './http-clients.ts';
 import { findEndpoint, type Process, type Program } from './process.ts';
-import { matchArgs } from './utilities.ts';
 
 type Args = readonly string[];
 

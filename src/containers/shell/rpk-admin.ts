@@ -2,10 +2,11 @@
 import { extname } from 'node:path/posix';
 import { parseArgs } from 'node:util';
 import { decodeText } from '../../base/text/decode-text.ts';
+import { readFile, unsupported } from '../../interpreter/process.ts';
 import { NeedsDockerError } from '../errors.ts';
 import { ALWAYS_ON, CONFIG_BY_PROPERTY } from '../image/redpanda-options.ts';
 import { curl } from './http-clients.ts';
-import { findEndpoint, type Process, readFile, unsupported } from './process.ts';
+import { findEndpoint, type Process } from './process.ts';
 
 const TYPES: Readonly<Record<string, string>> = {
   '.avsc': 'avro',

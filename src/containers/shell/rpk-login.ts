@@ -1,8 +1,9 @@
 /** The SASL credentials of an `rpk` command, and the command that creates a user. */
 import { parseArgs } from 'node:util';
+import { unsupported } from '../../interpreter/process.ts';
+import { print } from '../../interpreter/utilities.ts';
 import { curl } from './http-clients.ts';
-import { type Process, unsupported } from './process.ts';
-import { print } from './utilities.ts';
+import type { Process } from './process.ts';
 
 type Words = readonly string[];
 

@@ -1,11 +1,13 @@
 /** Confluent's console producers for schemas. Like the real scripts, each runs Kafka's console producer with a line reader. */
+
+import { inputOf, unsupported } from '../../interpreter/process.ts';
 import {
   CONSOLE_READER_PROPERTY,
   CONSOLE_READERS,
   UNENCODED_LINE,
 } from '../../schema/core/console-readers.ts';
 import { NeedsDockerError } from '../errors.ts';
-import { findEndpoint, inputOf, type Process, type Program, unsupported } from './process.ts';
+import { findEndpoint, type Process, type Program } from './process.ts';
 import { runKafkaTool } from './tools.ts';
 
 const PRODUCER = 'kafka-console-producer';

@@ -1,6 +1,7 @@
 /** Reads the SCRAM users that scripts create before a broker runs. No message repeats the text, which has a password. */
+
+import { unsupported } from '../../interpreter/process.ts';
 import type { ScramUser } from './machine.ts';
-import { unsupported } from './process.ts';
 
 const CREDENTIAL = /(SCRAM-SHA-(?:256|512))=\[([^\]]*)\],?/g;
 

@@ -1,50 +1,44 @@
 /**
- * Interprets the start scripts and `exec` commands of a replaced container. `unbash` parses them, `language` runs them,
+ * Interprets the start scripts and `exec` commands of a replaced container. `interpreter` runs them,
  * and no text reaches a shell of the host. Syntax or a program that is not imitated ends the whole script, so that no step
- * is skipped silently. This file finds a command's program, and starts shells.
+ * is skipped silently. This file finds a command's program.
  */
 import { basename, resolve } from 'node:path/posix';
 import { storedText } from '../../base/text/decode-text.ts';
+import type { Programs } from '../../interpreter/language/commands.ts';
+import { interpreterOf, runShell } from '../../interpreter/language/run-shell.ts';
+import { pace } from '../../interpreter/limits.ts';
+import { readFile, reportingErrors, unsupported } from '../../interpreter/process.ts';
+import { FILTERS } from '../../interpreter/text/filters.ts';
+import { UTILITIES } from '../../interpreter/utilities.ts';
+import { WRAPPERS } from '../../interpreter/wrappers.ts';
 import { findApacheScript } from './apache-image.ts';
 import { FILE_UTILITIES } from './file-utilities.ts';
 import { mayReplaceImageProgram } from './image-files.ts';
 import { findImageProgram, IMAGE_SCRIPTS } from './image-programs.ts';
-import { takeOptions } from './language/builtins.ts';
-import { isCommand, type Programs, runCommand } from './language/commands.ts';
-import { parseScript, runScript, runToExit } from './language/control-flow.ts';
-import { type Context, newShell } from './language/shell-state.ts';
-import { initializeVariables } from './language/variables.ts';
-import { pace } from './limits.ts';
 import { NETWORK_PROGRAMS } from './network.ts';
-import { type Process, type Program, readFile, reportingErrors, unsupported } from './process.ts';
-import { FILTERS } from './text/filters.ts';
-import { UTILITIES } from './utilities.ts';
-import { WRAPPERS } from './wrappers.ts';
+import type { Process, Program } from './process.ts';
 
 const EXIT_CODE_NOT_EXECUTABLE = 126;
 const SHELL = /^(?:ba|d?a)?sh$/;
-const PROGRAMS: ReadonlyMap<string, Program> = new Map([
+const PROGRAMS: ReadonlyMap<string, Program> = new Map<string, Program>([
   ...UTILITIES,
   ...FILE_UTILITIES,
   ...FILTERS,
   ...NETWORK_PROGRAMS,
 ]);
+/** The interpreter derives each process from the one that it was given, so all of them have the container's fields. */
 const CONTAINER: Programs = {
-  run: runProgram,
-  has: (name, process) => SHELL.test(name) || findProgram(name, process) !== undefined,
-  findScript,
-};
-const COMMANDS: Context['commands'] = {
-  run: (node, context) => runCommand(node, context, CONTAINER),
-  has: (name, context) => isCommand(name, context, CONTAINER),
-  findScript,
+  run: (words, process) => runProgram(words, process as Process),
+  has: (name, process) => SHELL.test(name) || findProgram(name, process as Process) !== undefined,
+  findScript: (name, process) => findScript(name, process as Process),
 };
 
 /** Runs a program of the container, and returns its exit code. */
 export async function runProgram(words: readonly string[], process: Process): Promise<number> {
   const [name = '', ...args] = words;
   await pace(process.signal);
-  if (SHELL.test(basename(name))) return runShell(name, args, process);
+  if (SHELL.test(basename(name))) return runShell(name, args, process, CONTAINER);
   if (basename(name) === 'tail' && /^-[fF] \/dev\/null$/.test(args.join(' '))) {
     process.startup?.onStep({ kind: 'command', words });
     return runProgram(['sleep', 'infinity'], process);
@@ -63,7 +57,7 @@ function execute(words: readonly string[], process: Process): Promise<number> {
         return EXIT_CODE_NOT_EXECUTABLE;
       }
       const [shell, ...flags] = interpreterOf(script);
-      return runShell(shell, [...flags, path, ...args], process);
+      return runShell(shell, [...flags, path, ...args], process, CONTAINER);
     }
     const program = findProgram(name, process);
     if (program === undefined) throw unsupported(name);
@@ -82,7 +76,7 @@ function isExecutable(name: string, { machine, directory }: Process): boolean {
 
 function findProgram(name: string, process: Process): Program | undefined {
   const wrapper = WRAPPERS.get(basename(name));
-  if (wrapper !== undefined) return (args, inner) => wrapper(args, inner, runProgram);
+  if (wrapper !== undefined) return (args, inner) => wrapper(args, inner, CONTAINER.run);
   return PROGRAMS.get(basename(name)) ?? findImageProgram(name, process);
 }
 
@@ -90,53 +84,4 @@ function findScript(name: string, process: Process): string | null {
   const path = resolve(process.directory, name);
   if (process.machine.files.has(path)) return storedText(readFile(path, process));
   return IMAGE_SCRIPTS.get(path) ?? findApacheScript(path, process);
-}
-
-/** Returns the shell and the options of a script's `#!` line, and refuses an interpreter that is not a shell. */
-function interpreterOf(script: string): [string, ...string[]] {
-  const [line] = /^#!.{0,255}/.exec(script) ?? ['bash'];
-  const [, shell, flags] = /\b((?:ba|d?a)?sh)(?:\s+(-\w*))?\s*$/.exec(line) ?? [];
-  if (shell === undefined) throw unsupported(line);
-  return flags === undefined ? [shell] : [shell, flags];
-}
-
-async function runShell(
-  program: string,
-  words: readonly string[],
-  process: Process,
-): Promise<number> {
-  // Under any other name, a shell follows POSIX and keeps `set -e` in a command substitution.
-  const options = new Set(basename(program) === 'bash' ? [] : ['posix', 'inherit_errexit']);
-  const args = takeOptions(words, options, ['c', 'l']);
-  const [first] = args;
-  if (first === undefined && options.has('c')) throw unsupported(`${program} -c`);
-  const text = options.has('c')
-    ? first!
-    : first === undefined
-      ? process.input().toString()
-      : findScript(first, process);
-  if (text === null) return runProgram(args, process);
-  return new Promise((succeed, fail) => {
-    const [name = program, ...rest] = args.slice(options.has('c') ? 1 : 0);
-    const shell = newShell([name, ...rest], process, fail);
-    initializeVariables(shell, process);
-    shell.runsString = options.has('c');
-    shell.unwindsAtExit = shell.runsString;
-    for (const option of options) shell.options.add(option);
-    const context: Context = {
-      ...process,
-      ...{
-        shell,
-        commands: COMMANDS,
-        isTested: false,
-        ignoresErrexit: false,
-        isForked: false,
-        forkedCommand: undefined,
-        loopCount: 0,
-        canReturn: false,
-        isInExitTrap: false,
-      },
-    };
-    runToExit(context, () => runScript(parseScript(text), context)).then(succeed, fail);
-  });
 }

@@ -11,6 +11,7 @@ import type { Readable } from 'node:stream';
 import { decodeText } from '../../base/text/decode-text.ts';
 import { parseProperties, propertiesText } from '../../base/text/properties.ts';
 import { UserError } from '../../base/user-error.ts';
+import { type Output, readFile, unsupported } from '../../interpreter/process.ts';
 import { startProcess } from '../../platform/process/child-process.ts';
 import { processWideOptions } from '../../platform/process/node-options.ts';
 import { sleep } from '../../platform/timers.ts';
@@ -21,7 +22,7 @@ import { splitReference } from '../image/images.ts';
 import { parseServers, parseZookeeperConnect } from '../image/server-list.ts';
 import { runtimeVariables } from '../runtime-variables.ts';
 import type { Endpoint, KafkaAccess } from './machine.ts';
-import { type Output, type Process, readFile, unsupported } from './process.ts';
+import type { Process } from './process.ts';
 import { takeLogin } from './rpk-login.ts';
 import { parseScramUsers } from './scram-users.ts';
 

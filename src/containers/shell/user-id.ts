@@ -1,7 +1,11 @@
 /** `id` and `whoami`. The container's files have no permissions, so its user has no other effect. */
+
+import { unsupported } from '../../interpreter/process.ts';
+import { matchArgs, print } from '../../interpreter/utilities.ts';
 import type { Machine } from './machine.ts';
-import { type Process, unsupported } from './process.ts';
-import { matchArgs, print } from './utilities.ts';
+import type { Process } from './process.ts';
+
+type Owner = Pick<Machine, 'image' | 'user'>;
 
 type Account = {
   readonly name?: string;
@@ -21,7 +25,7 @@ const ACCOUNTS: readonly (readonly [image: RegExp, Account])[] = [
 ];
 
 /** Returns the container's user. An id is NaN if only the real image knows its name. */
-export function accountOf(machine: Machine): Account {
+export function accountOf(machine: Owner): Account {
   const [owner, group] = machine.user.split(':');
   const account = owner
     ? (findAccount(owner, machine) ?? { uid: Number(owner), gid: 0, home: '/' })
@@ -29,11 +33,11 @@ export function accountOf(machine: Machine): Account {
   return group ? { ...account, gid: findAccount(group, machine)?.uid ?? Number(group) } : account;
 }
 
-function imageAccountOf({ image }: Machine): Account {
+function imageAccountOf({ image }: Owner): Account {
   return ACCOUNTS.find(([it]) => it.test(image.name))?.[1] ?? ROOT;
 }
 
-function findAccount(text: string | number, machine: Machine): Account | undefined {
+function findAccount(text: string | number, machine: Owner): Account | undefined {
   return [ROOT, imageAccountOf(machine)].find((it) => it.name === text || it.uid === Number(text));
 }
 

@@ -2,8 +2,10 @@
 
 import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path/posix';
+import type { RealSystem } from '../../interpreter/machine.ts';
 import { commandOf, type Image } from '../image/images.ts';
 import { MemoryFiles } from '../image/memory-files.ts';
+import { realSystemOf } from '../shell/image-files.ts';
 import type { Endpoint, Machine, Properties, RouteTable, ScramUser } from '../shell/machine.ts';
 import type { Supervisor } from '../shell/process.ts';
 import type { ToolSyntax } from '../shell/tool-syntax.ts';
@@ -52,6 +54,7 @@ export class ContainerMachine implements NetworkHost, Omit<Machine, 'advertise'>
   readonly ports: ContainerPorts;
   readonly files: MemoryFiles;
   readonly tools: ToolSyntax;
+  readonly system: RealSystem = realSystemOf(this);
   status: 'created' | 'running' | 'paused' | 'exited' = 'created';
   protected readonly description: ContainerDescription;
   protected readonly network: StackNetwork;

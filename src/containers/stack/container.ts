@@ -2,6 +2,8 @@
 
 import { EventEmitter, once, setMaxListeners } from 'node:events';
 import { messageOf } from '../../base/error-message.ts';
+import type { Step } from '../../interpreter/machine.ts';
+import type { Output } from '../../interpreter/process.ts';
 import { SerialQueue } from '../../platform/serial-queue.ts';
 import { sleep, waitAtMost } from '../../platform/timers.ts';
 import type { HostAndPort } from '../../protocol/config/endpoints.ts';
@@ -10,8 +12,8 @@ import type { Warn } from '../image/container-files.ts';
 import { containerRole } from '../image/container-role.ts';
 import { foreignVariableWarnings } from '../image/entry/foreign-variables.ts';
 import { BALANCE_DELAY_MS, balanceLines, inOwnImageForm } from '../image/ready-log-lines.ts';
-import type { Properties, ServerCall, Startup, Step } from '../shell/machine.ts';
-import type { Output, Process } from '../shell/process.ts';
+import type { Properties, ServerCall, Startup } from '../shell/machine.ts';
+import type { Process } from '../shell/process.ts';
 import { runProgram } from '../shell/shell.ts';
 import type { Cluster } from './brokers/cluster.ts';
 import { ContainerBroker } from './brokers/container-broker.ts';

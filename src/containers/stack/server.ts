@@ -1,5 +1,6 @@
 /** What the server of a container gets from the container and its stack, and what it returns. */
 
+import type { Step } from '../../interpreter/machine.ts';
 import type { LogLevel } from '../../platform/process/pino-logger.ts';
 import { sleep } from '../../platform/timers.ts';
 import { type HostAndPort, hostAndPortText } from '../../protocol/config/endpoints.ts';
@@ -7,7 +8,7 @@ import type { BrokerHost } from '../../testing/host/broker-host.ts';
 import type { BrokerWatch } from '../../testing/run/broker-watch.ts';
 import { NeedsDockerError, RejectedSettingError } from '../errors.ts';
 import type { Warn } from '../image/container-files.ts';
-import type { Endpoint, KafkaAccess, Machine, Properties, Step } from '../shell/machine.ts';
+import type { Endpoint, KafkaAccess, Machine, Properties } from '../shell/machine.ts';
 import type { ToolSyntax } from '../shell/tool-syntax.ts';
 import type { Confinement } from './confinement.ts';
 import { DEFAULT_NETWORK, type NetworkHost, type StackNetwork } from './network.ts';

@@ -5,8 +5,8 @@
  */
 import { basename } from 'node:path/posix';
 import type * as Bash from 'unbash';
-import type { Step } from '../shell/machine.ts';
-import { anyOf } from '../shell/patterns.ts';
+import { anyOf } from '../../base/text/any-of.ts';
+import type { Step } from '../../interpreter/machine.ts';
 import { refuseOptional } from './selection.ts';
 
 type Args = readonly string[];

@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest';
 import { NeedsDockerError } from '../../../src/containers/errors.ts';
 import { MemoryFiles } from '../../../src/containers/image/memory-files.ts';
+import { realSystemOf } from '../../../src/containers/shell/image-files.ts';
 import { runProgram } from '../../../src/containers/shell/shell.ts';
 import { GENERATORS } from './differential/generators.ts';
 import { interpret } from './differential/outcome.ts';
@@ -14,7 +15,12 @@ it.each(Object.entries(GENERATORS))(
     const accepted = cases.filter((it) => !it.mayBeRefused).map((it) => it.script);
     expect(accepted).toEqual(expect.arrayContaining([...examples]));
     for (const { script, real, mayBeRefused } of cases) {
-      const outcome = await interpret(script, { runProgram, MemoryFiles, NeedsDockerError });
+      const outcome = await interpret(script, {
+        runProgram,
+        realSystemOf,
+        MemoryFiles,
+        NeedsDockerError,
+      });
       if (!(mayBeRefused && 'refusal' in outcome)) expect.soft(outcome, script).toEqual(real);
     }
   },

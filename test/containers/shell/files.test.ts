@@ -7,9 +7,10 @@ import type { ComposeMount } from '../../../src/containers/compose/file/service.
 import { MountedFiles, SharedFiles } from '../../../src/containers/compose/mounted-files.ts';
 import { findImage, otherImage, workingDirectoryOf } from '../../../src/containers/image/images.ts';
 import { MemoryFiles } from '../../../src/containers/image/memory-files.ts';
+import { realSystemOf } from '../../../src/containers/shell/image-files.ts';
 import type { Machine } from '../../../src/containers/shell/machine.ts';
-import { inputOf } from '../../../src/containers/shell/process.ts';
 import { runProgram } from '../../../src/containers/shell/shell.ts';
+import { inputOf } from '../../../src/interpreter/process.ts';
 import { temporaryDirectory } from '../../support/run.js';
 
 const CONFLUENT = 'confluentinc/cp-kafka:7.6.0';
@@ -19,8 +20,9 @@ async function outputOf(script: string, files: MemoryFiles, name = CONFLUENT): P
   files.directories.add(workingDirectoryOf(image));
   let output = '';
   const out = (data: Buffer | string) => (output += data);
+  const machine = { files, image, user: '', tools: { kafkaToolNames: [] } } as unknown as Machine;
   await runProgram(['bash', '-c', script], {
-    machine: { files, image, user: '', tools: { kafkaToolNames: [] } } as unknown as Machine,
+    machine: { ...machine, system: realSystemOf(machine) },
     startup: null,
     signal: new AbortController().signal,
     directory: workingDirectoryOf(image),

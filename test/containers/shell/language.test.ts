@@ -6,23 +6,25 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { MemoryFiles } from '../../../src/containers/image/memory-files.ts';
+import { realSystemOf } from '../../../src/containers/shell/image-files.ts';
 import type { Machine } from '../../../src/containers/shell/machine.ts';
-import { inputOf } from '../../../src/containers/shell/process.ts';
 import { runProgram } from '../../../src/containers/shell/shell.ts';
+import { inputOf } from '../../../src/interpreter/process.ts';
 
 const cwd = mkdtempSync(join(tmpdir(), 'odradek-test-'));
 afterAll(() => rmSync(cwd, { recursive: true }));
 
 async function interpret(script: string) {
   let stdout = '';
+  const machine = {
+    files: new MemoryFiles(),
+    user: '',
+    resolve: () => ({ kind: 'kafka', port: 9092 }),
+    image: { name: '' },
+    tools: { kafkaToolNames: [] },
+  } as unknown as Machine;
   const status = await runProgram(['bash', '-c', script], {
-    machine: {
-      files: new MemoryFiles(),
-      user: '',
-      resolve: () => ({ kind: 'kafka', port: 9092 }),
-      image: { name: '' },
-      tools: { kafkaToolNames: [] },
-    } as unknown as Machine,
+    machine: { ...machine, system: realSystemOf(machine) },
     startup: null,
     signal: new AbortController().signal,
     directory: '/',

@@ -2,16 +2,18 @@
 /** What the differential test cannot show: which loops count as endless, and that every script can be interrupted. */
 import { expect, it } from 'vitest';
 import { MemoryFiles } from '../../../src/containers/image/memory-files.ts';
+import { realSystemOf } from '../../../src/containers/shell/image-files.ts';
 import type { Machine } from '../../../src/containers/shell/machine.ts';
-import { inputOf, type Process } from '../../../src/containers/shell/process.ts';
+import type { Process } from '../../../src/containers/shell/process.ts';
 import { runProgram } from '../../../src/containers/shell/shell.ts';
+import { inputOf } from '../../../src/interpreter/process.ts';
 
 function run(script: string, more: Partial<Process>): Promise<number> {
-  const machine = { files: new MemoryFiles(), user: '', image: { name: '' } };
+  const machine = { files: new MemoryFiles(), user: '', image: { name: '' } } as unknown as Machine;
   return runProgram(['bash', '-c', script], {
     ...{ input: inputOf(''), out: () => {}, err: () => {} },
     ...{ startup: null, directory: '/', environment: new Map(), depth: 0 },
-    machine: machine as unknown as Machine,
+    machine: { ...machine, system: realSystemOf(machine) },
     signal: new AbortController().signal,
     ...more,
   });

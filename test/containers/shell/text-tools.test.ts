@@ -2,12 +2,14 @@
 import { expect, it } from 'vitest';
 import { NeedsDockerError } from '../../../src/containers/errors.ts';
 import { MemoryFiles } from '../../../src/containers/image/memory-files.ts';
-import { inputOf, type Process } from '../../../src/containers/shell/process.ts';
+import { realSystemOf } from '../../../src/containers/shell/image-files.ts';
+import type { Process } from '../../../src/containers/shell/process.ts';
 import { runProgram } from '../../../src/containers/shell/shell.ts';
-import { FILTERS } from '../../../src/containers/shell/text/filters.ts';
+import { inputOf } from '../../../src/interpreter/process.ts';
+import { FILTERS } from '../../../src/interpreter/text/filters.ts';
 import { interpret } from './differential/outcome.ts';
 
-const INTERPRETER = { runProgram, MemoryFiles, NeedsDockerError };
+const INTERPRETER = { runProgram, realSystemOf, MemoryFiles, NeedsDockerError };
 const MANY_LINES = Buffer.alloc(2 ** 25, '1\n');
 const LONG_LINE = Buffer.alloc(2 ** 20, 'a');
 

@@ -7,7 +7,12 @@ import { interpret, type Outcome } from '../../containers/shell/differential/out
 
 const FROZEN_MS = 30_000;
 const HOOKS = new URL('../../support/typescript.js', import.meta.url).href;
-const MODULES: readonly string[] = ['errors', 'image/memory-files', 'shell/shell'];
+const MODULES: readonly string[] = [
+  'errors',
+  'image/memory-files',
+  'shell/shell',
+  'shell/image-files',
+];
 
 export class InterpreterThread {
   private readonly urls: readonly string[];

@@ -3,6 +3,8 @@ import { generateKeyPair, type KeyObject, X509Certificate } from 'node:crypto';
 import { promisify } from 'node:util';
 import { DerError } from '../../../base/der/der.ts';
 import { UserError } from '../../../base/user-error.ts';
+import { openOutput } from '../../../interpreter/files.ts';
+import { readFile, unsupported } from '../../../interpreter/process.ts';
 import { wallMs } from '../../../platform/real-time.ts';
 import { KeyStoreError } from '../../../platform/tls/key-entries.ts';
 import { certificatesOf, pemText } from '../../../platform/tls/pem.ts';
@@ -20,8 +22,7 @@ import {
   type Pair,
 } from '../../../platform/tls/x509-fields.ts';
 import { NeedsDockerError } from '../../errors.ts';
-import { openOutput } from '../files.ts';
-import { type Process, readFile, unsupported } from '../process.ts';
+import type { Process } from '../process.ts';
 
 /** The options are separated by spaces. A trailing `=` marks one that takes a value, and `OPERAND` admits one operand. */
 export type Subcommand = readonly [

@@ -1,10 +1,10 @@
 /** The commands of `openssl` that generate and convert private keys. */
 import { createPublicKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { decodeText } from '../../../base/text/decode-text.ts';
+import { readFile } from '../../../interpreter/process.ts';
 import { readKeyStore } from '../../../platform/tls/key-store.ts';
 import { pemOf, pemText, privateKeyOf } from '../../../platform/tls/pem.ts';
 import { chainOf, writePkcs12 } from '../../../platform/tls/pkcs12.ts';
-import { readFile } from '../process.ts';
 import type { Command, Subcommand } from './command.ts';
 
 const CIPHERS = 'aes128 aes192 aes256 aes-256-cbc des3';

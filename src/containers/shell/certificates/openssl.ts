@@ -1,6 +1,7 @@
 /** The commands of `openssl` with which scripts make a CA and its certificates. They behave as in OpenSSL 3.2. */
 import { createPublicKey, type KeyObject, randomBytes } from 'node:crypto';
 import { resolve } from 'node:path/posix';
+import { print } from '../../../interpreter/utilities.ts';
 import { pemOf, pemSection } from '../../../platform/tls/pem.ts';
 import {
   issueCertificate,
@@ -12,7 +13,6 @@ import {
 } from '../../../platform/tls/x509.ts';
 import { encodeName, type Pair } from '../../../platform/tls/x509-fields.ts';
 import type { Process } from '../process.ts';
-import { print } from '../utilities.ts';
 import { type Command, runSubcommand, type Subcommand, splitPair } from './command.ts';
 import { OpensslConfig, UNNAMED_SECTION } from './openssl-config.ts';
 import { isDer, KEY_COMMANDS, keySizeOf, keyText, readKey } from './openssl-keys.ts';

@@ -2,11 +2,12 @@
  * `--override advertised.listeners` in a stack. It changes only what the listeners advertise, because their ports in the
  * container are the published ones. A listener that it does not name keeps its address.
  */
+
+import { unsupported } from '../../../interpreter/process.ts';
 import { NeedsDockerError } from '../../errors.ts';
 import { entriesOf, listenerNameOf } from '../../image/container-listeners.ts';
 import { parseServers } from '../../image/server-list.ts';
 import type { Properties } from '../../shell/machine.ts';
-import { unsupported } from '../../shell/process.ts';
 import type { ServerContext } from '../server.ts';
 
 export const ADVERTISED_LISTENERS = 'advertised.listeners';

@@ -13,10 +13,10 @@ import {
 } from 'node:http';
 import { createServer, type Socket } from 'node:net';
 import { messageOf } from '../../../base/error-message.ts';
+import { FILES_BYTES_MAX } from '../../../interpreter/limits.ts';
+import type { Output } from '../../../interpreter/process.ts';
 import { sleep } from '../../../platform/timers.ts';
 import { NeedsDockerError, PublishError } from '../../errors.ts';
-import { FILES_BYTES_MAX } from '../../image/memory-files.ts';
-import type { Output } from '../../shell/process.ts';
 import { splice } from '../../stack/splice.ts';
 import { describeExec } from '../container-spec.ts';
 import { DockerError } from '../docker-error.ts';

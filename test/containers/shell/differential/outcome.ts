@@ -1,6 +1,7 @@
 /** Runs a script in the interpreter, and compares the result with that of the real programs. */
 import { isDeepStrictEqual } from 'node:util';
 import type { MemoryFiles } from '../../../../src/containers/image/memory-files.ts';
+import type { realSystemOf } from '../../../../src/containers/shell/image-files.ts';
 import type { Machine } from '../../../../src/containers/shell/machine.ts';
 import type { runProgram } from '../../../../src/containers/shell/shell.ts';
 
@@ -21,6 +22,8 @@ export type Verdict = 'identical' | 'refused' | 'different';
 /** The modules of an interpreter, which may be those of another build. */
 export type Interpreter = {
   readonly runProgram: typeof runProgram;
+  /** Older builds do without it. */
+  readonly realSystemOf?: typeof realSystemOf;
   readonly MemoryFiles: typeof MemoryFiles;
   readonly NeedsDockerError: new (message: string) => Error;
 };
@@ -33,13 +36,13 @@ export async function interpret(script: string, interpreter: Interpreter): Promi
     user: '',
     image: { name: '', vendor: '' },
     tools: { kafkaToolNames: [] },
-  };
+  } as unknown as Machine;
   const chunks: Buffer[] = [];
   const life = new AbortController();
   const timer = setTimeout(() => life.abort(new Error('the script does not end')), RUN_MS_MAX);
   try {
     const status = await interpreter.runProgram(['bash', '-c', script, 'bash'], {
-      machine: machine as unknown as Machine,
+      machine: Object.assign(machine, { system: interpreter.realSystemOf?.(machine) }),
       startup: null,
       signal: life.signal,
       directory: DIRECTORY,

@@ -1,9 +1,8 @@
 /** Runs the nodes of a script: lists, conditions, loops, pipelines and subshells, with `set -e` and the traps. */
 import type * as Bash from 'unbash';
 import { parse } from 'unbash';
-import { NeedsDockerError } from '../../errors.ts';
-import { FILES_BYTES_MAX } from '../../image/memory-files.ts';
-import { pace } from '../limits.ts';
+import { RefusalError } from '../errors.ts';
+import { FILES_BYTES_MAX, pace } from '../limits.ts';
 import { inputOf, readFile, reportingErrors, unsupported } from '../process.ts';
 import { evaluate, InvalidExpressionError } from './arithmetic.ts';
 import { markError } from './case-words.ts';
@@ -47,13 +46,13 @@ let lastJobId = 0;
 
 export function parseScript(text: string): Script {
   if (text.length > SCRIPT_CHARS_MAX)
-    throw new NeedsDockerError(`its script exceeds ${SCRIPT_CHARS_MAX / 2 ** 20} MiB`);
+    throw new RefusalError(`its script exceeds ${SCRIPT_CHARS_MAX / 2 ** 20} MiB`);
   return Object.assign(parse(text), { text });
 }
 
 export async function runScript(script: Script, context: Context): Promise<number> {
   const [error] = script.errors ?? [];
-  if (error !== undefined) throw new NeedsDockerError(`its script is invalid (${error.message})`);
+  if (error !== undefined) throw new RefusalError(`its script is invalid (${error.message})`);
   const { commands, text = '' } = script;
   const { shell } = context;
   const inner = { ...nested(context), isForked: false };
@@ -69,7 +68,7 @@ export async function runScript(script: Script, context: Context): Promise<numbe
 
 export function nested(context: Context): Context {
   if (context.depth === DEPTH_MAX)
-    throw new NeedsDockerError(`it nests more than ${DEPTH_MAX} scripts or functions`);
+    throw new RefusalError(`it nests more than ${DEPTH_MAX} scripts or functions`);
   return { ...context, depth: context.depth + 1 };
 }
 
@@ -110,7 +109,7 @@ async function runList(statements: readonly Bash.Statement[], context: Context):
 function startJob(command: Node, context: Context): void {
   const { shell } = context;
   if (runningJobCount === JOBS_MAX)
-    throw new NeedsDockerError(`it starts more than ${JOBS_MAX} background jobs`);
+    throw new RefusalError(`it starts more than ${JOBS_MAX} background jobs`);
   const inner = { ...subshell(context), loopCount: 0 };
   if (shell.streams.get(0) === shell.script.input)
     inner.shell.streams.set(0, { read: inputOf('') });
@@ -244,7 +243,7 @@ async function runRedirected(node: Bash.Redirected, context: Context): Promise<n
   const before = command.type === 'Subshell' ? new Map(shell.variables) : null;
   const work = (): Promise<number> => {
     if (before !== null && [...shell.variables].some(([name, it]) => it !== before.get(name)))
-      throw new NeedsDockerError('it assigns a variable in the redirection of a subshell');
+      throw new RefusalError('it assigns a variable in the redirection of a subshell');
     return run(command, context);
   };
   const keeps = (): boolean => isExiting(shell) && !shell.unwindsAtExit;
@@ -437,7 +436,7 @@ async function capture(
   const write = (data: Buffer | string): void => {
     sizeBytes += data.length + CHUNK_BYTES;
     if (sizeBytes > FILES_BYTES_MAX)
-      throw new NeedsDockerError(`it pipes more than ${FILES_BYTES_MAX / 2 ** 20} MiB`);
+      throw new RefusalError(`it pipes more than ${FILES_BYTES_MAX / 2 ** 20} MiB`);
     const chunk = Buffer.from(data);
     chunks.push(chunk);
     if (linesMax === Infinity) return;
@@ -453,7 +452,7 @@ async function capture(
   const inner = { ...subshell(context), ...cutShort };
   inner.shell.streams.set(1, { write, writers });
   const status = await runToExit(inner, work).catch((error: unknown) => {
-    if (enough.signal.aborted && !(error instanceof NeedsDockerError)) return 0;
+    if (enough.signal.aborted && !(error instanceof RefusalError)) return 0;
     throw error;
   });
   for (const writer of writers) await writer;

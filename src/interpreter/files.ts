@@ -1,7 +1,6 @@
 /** Opens the container's files for commands. A directory is known by the files in it, or by an entry named `.`. */
 import { dirname, resolve } from 'node:path/posix';
-import { UserError } from '../../base/user-error.ts';
-import { mayHaveImageDirectory } from './image-files.ts';
+import { UserError } from '../base/user-error.ts';
 import {
   checkPosition,
   type Input,
@@ -30,7 +29,7 @@ export function checkParent(path: string, process: Process): void {
   const parent = dirname(path);
   if (isDirectory(parent, process)) return;
   checkAncestors(path, process);
-  if (!mayHaveImageDirectory(parent, process))
+  if (!process.machine.system.mayHaveDirectory(parent))
     throw new UserError(`${path}: No such file or directory`);
 }
 

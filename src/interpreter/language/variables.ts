@@ -1,11 +1,10 @@
 /** Reads and writes a shell's variables and parameters. */
 import { randomInt } from 'node:crypto';
-import { nowMs, wallMs } from '../../../platform/real-time.ts';
-import { NeedsDockerError } from '../../errors.ts';
+import { anyOf } from '../../base/text/any-of.ts';
+import { nowMs, wallMs } from '../../platform/real-time.ts';
+import { RefusalError } from '../errors.ts';
 import { ITEMS_MAX, VALUE_CHARS_MAX } from '../limits.ts';
-import { anyOf } from '../patterns.ts';
 import { type Process, unsupported } from '../process.ts';
-import { accountOf } from '../user-id.ts';
 import type { ShellState, Variable } from './shell-state.ts';
 
 export const NAME: RegExp = /^[A-Za-z_]\w*$/;
@@ -19,7 +18,7 @@ const HASH_BUCKETS = 1024;
 
 /** Sets the variables with which a shell starts. */
 export function initializeVariables(shell: ShellState, { environment, machine }: Process): void {
-  const { uid, home } = accountOf(machine);
+  const { uid, home } = machine.system.account();
   const defaults = {
     BASH_VERSION: '5.2.15(1)-release',
     OSTYPE: 'linux-gnu',
@@ -113,12 +112,12 @@ export function exportedVariables({ variables, calls }: ShellState): Map<string,
 }
 
 /** The error that ends a script under `set -u`, or at `${NAME:?}`. */
-export function unsetError(name: string): NeedsDockerError {
-  return new NeedsDockerError(`$${name} is not set`);
+export function unsetError(name: string): RefusalError {
+  return new RefusalError(`$${name} is not set`);
 }
 
 /** Ends the script, unless the caller knows how Bash goes on. */
-export class ReadonlyError extends NeedsDockerError {}
+export class ReadonlyError extends RefusalError {}
 
 function store(shell: ShellState, name: string, change: Partial<Variable>): void {
   if (shell.variables.get(name)?.isReadonly)
@@ -135,8 +134,8 @@ function secondsOf({ script }: ShellState): number {
   return Math.floor((nowMs() - script.startedAtMs) / 1000);
 }
 
-function tooLarge(name: string): NeedsDockerError {
-  return new NeedsDockerError(`its variable ${name} is too large`);
+function tooLarge(name: string): RefusalError {
+  return new RefusalError(`its variable ${name} is too large`);
 }
 
 /** Bash lists an associative array by the buckets of its hash table, which uses FNV-1 on signed bytes. */

@@ -13,9 +13,6 @@ type Builtin = (args: Args, context: Context) => number | Promise<number>;
 
 const EXIT_CODE_USAGE = 2;
 const EXIT_CODE_NO_JOB = 127;
-/** Directories of the images, in which no file needs to have been copied. */
-const IMAGE_DIRECTORY =
-  /^\/(?:tmp|etc\/kafka\/secrets|(?:usr\/)?bin|opt\/(?:bitnami\/)?kafka(?:\/bin)?)?$/;
 const OPTION_BY_LETTER: Readonly<Record<string, string>> = {
   a: 'allexport',
   e: 'errexit',
@@ -135,7 +132,8 @@ function cd(args: Args, context: Context): number {
   const target = args[0] === '-' ? lookUp(shell, 'OLDPWD') : args[0];
   const path = resolve(directory, target ?? '');
   const isKnown = isDirectory(path, context);
-  if (args.length !== 1 || target === undefined || !(isKnown || IMAGE_DIRECTORY.test(path)))
+  const exists = isKnown || context.machine.system.hasDirectory(path);
+  if (args.length !== 1 || target === undefined || !exists)
     throw unsupported(['cd', ...args].join(' '));
   if (!isKnown) startup?.onStep({ kind: 'image-path', command: 'cd', path });
   assign(shell, 'OLDPWD', directory);

@@ -3,7 +3,7 @@ import { isUtf8 } from 'node:buffer';
 import { randomUUID } from 'node:crypto';
 import type * as Bash from 'unbash';
 import { parse } from 'unbash';
-import { NeedsDockerError } from '../../errors.ts';
+import { RefusalError } from '../errors.ts';
 import { checkSize, pace } from '../limits.ts';
 import { unsupported } from '../process.ts';
 import { evaluate } from './arithmetic.ts';
@@ -136,7 +136,7 @@ export async function expandDocument(text: string, scope: Scope): Promise<string
       part.type === 'ParameterExpansion' &&
       exposesSeparator({ text: '', parts: [part] }, ifsOf(scope))
     )
-      throw new NeedsDockerError(
+      throw new RefusalError(
         `it has ${part.text} and a list in a here-document, and \`IFS\` splits both`,
       );
   const parts = pieces.flatMap((it): Piece[] =>
@@ -159,7 +159,7 @@ export async function expandArithmetic(text: string, scope: Scope): Promise<bigi
 /** Returns the text of a command's output, or of a line that `read` has read. Bash drops its null bytes. */
 export function decode(data: Buffer): string {
   checkSize(data.length);
-  if (!isUtf8(data)) throw new NeedsDockerError('it keeps bytes that are not UTF-8 in a variable');
+  if (!isUtf8(data)) throw new RefusalError('it keeps bytes that are not UTF-8 in a variable');
   return data.toString().replace(/\0+/g, '');
 }
 
@@ -219,7 +219,7 @@ async function expandParts(
   for (const [at, part] of parts.entries()) {
     if (part.type !== 'Literal') await pace(scope.signal);
     if (at > 0 && continuesName(parts[at - 1]!, part))
-      throw new NeedsDockerError(`it continues the name ${parts[at - 1]!.text} on the next line`);
+      throw new RefusalError(`it continues the name ${parts[at - 1]!.text} on the next line`);
     const expanded =
       part.type === 'Literal' && !isQuoted
         ? unquote(part.text, findTildes(parts, at, tilde), scope)

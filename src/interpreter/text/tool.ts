@@ -1,10 +1,10 @@
 /**
  * What the text tools share: their options, their input and output, and their scheduling. A tool is a generator that
- * yields after each short piece of work, because the brokers and the handler of Ctrl-C share its event loop.
+ * yields after each short piece of work, because the servers and the handler of Ctrl-C share its event loop.
  */
 import { resolve } from 'node:path/posix';
-import { UserError } from '../../../base/user-error.ts';
-import { NeedsDockerError } from '../../errors.ts';
+import { UserError } from '../../base/user-error.ts';
+import { RefusalError } from '../errors.ts';
 import { isSliceOver, pace } from '../limits.ts';
 import { type Output, type Process, type Program, readFile, unsupported } from '../process.ts';
 
@@ -108,7 +108,7 @@ export class Call {
     try {
       return readFile(path ?? '-', this.process);
     } catch (error) {
-      if (!(error instanceof UserError) || error instanceof NeedsDockerError) throw error;
+      if (!(error instanceof UserError) || error instanceof RefusalError) throw error;
       const { machine, directory } = this.process;
       if (machine.files.has(`${resolve(directory, path ?? '-')}/.`)) this.refuse();
       throw new ExitError(error.message, missingStatus);
@@ -169,7 +169,7 @@ export function* linesOf(data: Buffer): Generator<Line> {
     const found = data.indexOf('\n', start);
     const end = found < 0 ? data.length : found;
     if (end - start > LINE_BYTES_MAX)
-      throw new NeedsDockerError(`it filters a line of more than ${LINE_BYTES_MAX / 2 ** 20} MiB`);
+      throw new RefusalError(`it filters a line of more than ${LINE_BYTES_MAX / 2 ** 20} MiB`);
     const bytes = data.toString('latin1', start, end);
     start = Math.min(end + 1, data.length);
     yield { bytes, ending: found < 0 ? '' : '\n', end: start, isLast: start === data.length };

@@ -1,8 +1,8 @@
 /** The state of one shell: its variables, functions, options, streams and pending jumps. A subshell gets a copy. */
 import { resolve } from 'node:path/posix';
 import type * as Bash from 'unbash';
-import { UserError } from '../../../base/user-error.ts';
-import { nowMs } from '../../../platform/real-time.ts';
+import { UserError } from '../../base/user-error.ts';
+import { nowMs } from '../../platform/real-time.ts';
 import type { Output, Process } from '../process.ts';
 
 /** As in Bash, a plain variable is an array with only the index 0. */

@@ -1,6 +1,6 @@
 /** The Unix utilities that start scripts and wait strategies use, each in its common forms. Other forms are refused. */
 import { basename } from 'node:path/posix';
-import { sleep } from '../../platform/timers.ts';
+import { sleep } from '../platform/timers.ts';
 import { sequence } from './limits.ts';
 import { echo, printf } from './printf.ts';
 import { type Process, type Program, unsupported } from './process.ts';

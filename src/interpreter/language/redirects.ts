@@ -1,8 +1,8 @@
 /** Applies a command's redirections to the file descriptors of its shell. */
 import type * as Bash from 'unbash';
-import { UserError } from '../../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import { openInput, openOutput } from '../files.ts';
-import { inputOf, isListening, unsupported } from '../process.ts';
+import { inputOf, unsupported } from '../process.ts';
 import { refreshed, type Stream } from './shell-state.ts';
 import { expandDocument, expandFields, expandText, type Scope } from './words.ts';
 
@@ -74,7 +74,8 @@ async function open(node: Bash.Redirection, target: string, scope: Scope): Promi
   const process = refreshed(scope);
   const [, host, port = ''] = /^\/dev\/tcp\/(.+)\/(\d+)$/.exec(target) ?? [];
   if (host !== undefined) {
-    if (isListening(host, port, process)) return operator === '<' ? SILENT_PROBE : PROBE;
+    if (process.machine.system.isListening(host, port))
+      return operator === '<' ? SILENT_PROBE : PROBE;
     throw new UserError(`${target}: Connection refused`);
   }
   if (operator === '<>' || /^\/dev\/(?:udp\/|fd\/[3-9]$)/.test(target))

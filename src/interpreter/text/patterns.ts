@@ -5,7 +5,7 @@
  * `re2js` has neither back-references nor GNU's word boundaries, `BoundedMatcher` finds neither groups nor the longest
  * match, and neither can yield to the event loop.
  */
-import { NeedsDockerError } from '../../errors.ts';
+import { RefusalError } from '../errors.ts';
 import { characterAt, characterBefore, widthAt } from './charset.ts';
 import {
   type Instruction,
@@ -167,7 +167,7 @@ export class Search {
         if (!instruction.isLoose || registers[this.held] === position)
           return holds ? this.save(this.held, position) : FAILED;
         if (holds || !this.pattern.hasReferences) return position;
-        throw new NeedsDockerError(
+        throw new RefusalError(
           "it uses a regular expression with a back-reference and a repeated anchor, on which GNU's programs have a bug",
         );
       }

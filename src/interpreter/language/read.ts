@@ -1,5 +1,5 @@
 /** The `read` builtin. */
-import { UserError } from '../../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import { stepCounter } from '../limits.ts';
 import { unsupported } from '../process.ts';
 import { ifsOf, isBlank, type Piece, split, textOf } from './fields.ts';

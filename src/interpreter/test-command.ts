@@ -1,6 +1,5 @@
 /** `test` and `[`. Up to four arguments, POSIX decides by their number which are operators. More are parsed. */
 import { resolve } from 'node:path/posix';
-import { isNativeImage, NATIVE_KAFKA } from './apache-image.ts';
 import { isDirectory } from './files.ts';
 import { type Process, readFile, unsupported } from './process.ts';
 
@@ -103,7 +102,7 @@ export function holdsUnary(operator: string, operand: string, process: Process):
   if (operator === '-n' || operator === '-z') return (operand === '') === (operator === '-z');
   if (!/^-[adefrsx]$/.test(operator)) throw unsupported(`test ${operator} ${operand}`);
   const path = resolve(process.directory, operand);
-  const { files, tools, image } = process.machine;
+  const { files, system } = process.machine;
   if (operand === '') return false;
   if (files.has(path)) {
     if (operand.endsWith('/') || operator === '-d') return false;
@@ -113,13 +112,5 @@ export function holdsUnary(operator: string, operand: string, process: Process):
   if (path === '/dev/null') return /[aer]/.test(operator);
   if (isDirectory(path, process)) return operator !== '-f';
   process.startup?.onStep({ kind: 'image-path', command: `test ${operator}`, path });
-  if (path === NATIVE_KAFKA && image.vendor === 'apache')
-    return isNativeImage(image) && operator !== '-d';
-  const [, place, tool = ''] = /^\/opt\/(bitnami\/)?kafka\/bin\/(.+)\.sh$/.exec(path) ?? [];
-  if (tools.kafkaToolNames.includes(tool))
-    return (place ? /^(?:bitnami|soldevelo)/ : /^(?:apache|wurstmeister)/).test(image.vendor);
-  // The real image may have this file.
-  if (/\/bin\/|^\/opt\/(?!.*testcontainers)|^\/etc\/\w+\/docker\//.test(path))
-    throw unsupported(`test ${operator} ${path}`);
-  return false;
+  return system.holdsFileTest(operator, path);
 }

@@ -1,6 +1,6 @@
 /** GNU `sed`, for one input. */
 import { resolve } from 'node:path/posix';
-import { NeedsDockerError } from '../../errors.ts';
+import { RefusalError } from '../errors.ts';
 import { type Decoder, decoderFor, encode, isMultibyte } from './charset.ts';
 import { type Match, type Pattern, Search } from './patterns.ts';
 import { type Address, type Command, parseScript, type Substitution } from './sed-script.ts';
@@ -142,9 +142,7 @@ function* substitute(action: Substitution, cycle: Cycle): Work<boolean> {
     const goesOn = isGlobal || count + 1 < occurrence;
     const isVisible = replacement.length > 0 || occurrence > 1;
     if (goesOn && isVisible && (yield* splitsCharacter(library, match, cycle.text)))
-      throw new NeedsDockerError(
-        'its `sed` replaces empty matches between the bytes of a character',
-      );
+      throw new RefusalError('its `sed` replaces empty matches between the bytes of a character');
     // An empty match right after another match does not count.
     if (match.end === previousEnd) continue;
     previousEnd = match.end;
@@ -153,7 +151,7 @@ function* substitute(action: Substitution, cycle: Cycle): Work<boolean> {
     for (const part of replacement) {
       result += typeof part === 'number' ? match.groups[part] : part;
       if (result.length > LINE_CHARS_MAX)
-        throw new NeedsDockerError('its `sed` builds too long a line');
+        throw new RefusalError('its `sed` builds too long a line');
     }
     copiedEnd = match.end;
   }

@@ -3,7 +3,7 @@
  * lone surrogate, which belongs to no class and is encoded to that byte again.
  */
 import { isUtf8 } from 'node:buffer';
-import { NeedsDockerError } from '../../errors.ts';
+import { RefusalError } from '../errors.ts';
 import { bytesOf } from './tool.ts';
 
 /** Decodes a text with one character for each byte. */
@@ -40,7 +40,7 @@ export const CLASSES: ReadonlyMap<string, RegExp> = new Map(
   }).map(([name, source]) => [name, new RegExp(source, 'u')]),
 );
 
-/** The Kafka images set a UTF-8 locale, so only a variable of the script selects `C`. */
+/** The imitated images set a UTF-8 locale, so only a variable of the script selects `C`. */
 export function decoderFor(environment: ReadonlyMap<string, string>): Decoder {
   const locale = ['LC_ALL', 'LC_CTYPE', 'LANG'].map((it) => environment.get(it)).find(Boolean);
   return locale === 'C' || locale === 'POSIX' ? decodeSingleBytes : decodeUtf8;
@@ -68,9 +68,7 @@ function decodeUtf8(bytes: string): string {
 
 function checkedSize(bytes: string): string {
   if (bytes.length <= BINARY_BYTES_MAX) return bytes;
-  throw new NeedsDockerError(
-    `it filters a binary line of more than ${BINARY_BYTES_MAX / 1024} KiB`,
-  );
+  throw new RefusalError(`it filters a binary line of more than ${BINARY_BYTES_MAX / 1024} KiB`);
 }
 
 function escaped(bytes: string, base: number): string {

@@ -5,7 +5,7 @@
  * It also causes a bug that scripts can observe. The library copies the body of `+` and of an interval. An assertion that
  * is followed by a copied instruction is *loose*: a search ignores it, unless another one has held at the same position.
  */
-import { NeedsDockerError } from '../../errors.ts';
+import { RefusalError } from '../errors.ts';
 import type { Assertion, Node, ParsedPattern } from './pattern-parser.ts';
 
 /** How the real program matches: with the automaton, or with the library and without or with the positions of a match. */
@@ -156,6 +156,6 @@ function cached(accepts: (character: string) => boolean): (code: number) => bool
   };
 }
 
-export function tooComplex(): NeedsDockerError {
-  return new NeedsDockerError('it uses a regular expression that needs too much time or memory');
+export function tooComplex(): RefusalError {
+  return new RefusalError('it uses a regular expression that needs too much time or memory');
 }

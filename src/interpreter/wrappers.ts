@@ -1,5 +1,5 @@
 /** The utilities that run another program. */
-import { waitAtMost } from '../../platform/timers.ts';
+import { waitAtMost } from '../platform/timers.ts';
 import { checkSize } from './limits.ts';
 import { inputOf, type Process, type Program, unsupported } from './process.ts';
 import { durationMsOf, linesOf, matchArgs, print } from './utilities.ts';

@@ -4,7 +4,7 @@
  *
  * A state is `2 * index` of an instruction, plus 1 if an assertion has held at this position.
  */
-import { NeedsDockerError } from '../../errors.ts';
+import { RefusalError } from '../errors.ts';
 import { characterAt, characterBefore } from './charset.ts';
 import { type Instruction, type PatternCode, STATE_BITS_MAX, tooComplex } from './pattern-code.ts';
 import type { Work } from './tool.ts';
@@ -151,7 +151,7 @@ class Divider {
     const { text, pattern } = this;
     if (pattern.use !== 'groups' || this.isAscii) return;
     if (!holds(characterBefore(text, position), characterAt(text, position) || this.ending))
-      throw new NeedsDockerError(
+      throw new RefusalError(
         "it uses a regular expression with a repeated anchor on text outside ASCII, on which GNU's programs have a bug",
       );
   }

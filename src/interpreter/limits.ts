@@ -1,15 +1,17 @@
 /**
- * Keeps a script from blocking the event loop, which it shares with the brokers and with the handler of Ctrl-C. One step
+ * Keeps a script from blocking the event loop, which it shares with the servers and with the handler of Ctrl-C. One step
  * of a script has a bounded size, and the script yields between steps.
  */
-import { nowMs } from '../../platform/real-time.ts';
-import { yieldToEventLoop } from '../../platform/timers.ts';
-import { NeedsDockerError } from '../errors.ts';
+import { nowMs } from '../platform/real-time.ts';
+import { yieldToEventLoop } from '../platform/timers.ts';
+import { RefusalError } from './errors.ts';
 
 /** The most characters of a variable, or of the words of one command. */
 export const VALUE_CHARS_MAX: number = 16 * 2 ** 20;
 /** The most items of an array, or words of one command. */
 export const ITEMS_MAX = 100_000;
+/** The most bytes of a container's files, or of one pipe. */
+export const FILES_BYTES_MAX: number = 256 * 2 ** 20;
 const STEPS_MAX = 1_000_000;
 const SLICE_MS = 10;
 
@@ -37,19 +39,19 @@ export function stepCounter(operation: string): (count?: number) => void {
   let total = 0;
   return (count = 1) => {
     total += count;
-    if (total > STEPS_MAX) throw new NeedsDockerError(`its ${operation} takes too many steps`);
+    if (total > STEPS_MAX) throw new RefusalError(`its ${operation} takes too many steps`);
   };
 }
 
 export function checkSize(characterCount: number, wordCount: number = 0): void {
   if (characterCount > VALUE_CHARS_MAX || wordCount > ITEMS_MAX)
-    throw new NeedsDockerError('one of its expansions is too large');
+    throw new RefusalError('one of its expansions is too large');
 }
 
 /** Returns the integers from `first` to `last`, for `seq` and for braces. */
 export function sequence(first: bigint, step: bigint, last: bigint): bigint[] {
   if (step > 0n ? first > last : first < last) return [];
   const length = Number((last - first) / step) + 1;
-  if (length > ITEMS_MAX) throw new NeedsDockerError(`it counts more than ${ITEMS_MAX} numbers`);
+  if (length > ITEMS_MAX) throw new RefusalError(`it counts more than ${ITEMS_MAX} numbers`);
   return Array.from({ length }, (_, at) => first + BigInt(at) * step);
 }

@@ -2,9 +2,10 @@
  * Evaluates arithmetic with 64-bit integers. Bash parses an expression after it has expanded it, and evaluates the value
  * of a variable as an expression too. The tree that `unbash` builds from the unexpanded text therefore does not fit.
  */
-import { NeedsDockerError } from '../../errors.ts';
+
+import { anyOf } from '../../base/text/any-of.ts';
+import { RefusalError } from '../errors.ts';
 import { stepCounter } from '../limits.ts';
-import { anyOf } from '../patterns.ts';
 import { unsupported } from '../process.ts';
 import type { ShellState } from './shell-state.ts';
 import { assign, endOf, lookUp, unsetError } from './variables.ts';
@@ -47,7 +48,7 @@ const OPERATORS: ReadonlyMap<string, { level: number; apply: Operation }> = new 
 );
 
 /** An invalid expression, or a division by zero. Outside `((…))`, Bash then skips the rest of the line, which is refused. */
-export class InvalidExpressionError extends NeedsDockerError {}
+export class InvalidExpressionError extends RefusalError {}
 
 export function evaluate(text: string, shell: ShellState): bigint {
   return new Evaluator(text, shell, { count: stepCounter('arithmetic'), depth: 0 }).run();

@@ -1,5 +1,5 @@
 /** GNU `grep`, for one input. */
-import { NeedsDockerError } from '../../errors.ts';
+import { RefusalError } from '../errors.ts';
 import { type Decoder, decoderFor, encode, hasInvalidBytes } from './charset.ts';
 import { type Matcher, matcherFor } from './grep-matchers.ts';
 import { InvalidPatternError } from './pattern-parser.ts';
@@ -17,9 +17,8 @@ export function* grep(call: Call, args: readonly string[] = call.args): Work<num
   const decode = decoderFor(call.process.environment);
   const matcher = compile(sources, options, decode);
   const [isQuiet, isCounting, isInverted, showsParts] = [...'qcvo'].map(options.has);
-  // Redpanda's start script polls a file that the real image already has.
-  if (isQuiet && path?.startsWith('/etc/redpanda/') && !call.process.machine.files.has(path))
-    return 1;
+  const { machine } = call.process;
+  if (isQuiet && path && machine.system.hasPlaceholder(path) && !machine.files.has(path)) return 1;
   // GNU's shortcut for a search that cannot succeed reads nothing, and prints no count.
   if (isInverted && /^\n*$/.test(sources.join('')) && !options.has('x') && !options.has('w'))
     return 1;
@@ -64,6 +63,6 @@ function show(text: string, call: Call): void {
 }
 
 /** The real program prints a notice in place of the line, which differs between its versions. */
-function binaryOutput(): NeedsDockerError {
-  return new NeedsDockerError('it prints binary data with `grep`');
+function binaryOutput(): RefusalError {
+  return new RefusalError('it prints binary data with `grep`');
 }

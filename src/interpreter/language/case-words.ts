@@ -3,7 +3,7 @@
  * before it matches, so `case ${u:-""}k in k)` finds no match. The interpreter tracks where such a mark may be, and refuses a
  * match that depends on it. It also refuses the lists that Bash expands irregularly in `case`.
  */
-import { NeedsDockerError } from '../../errors.ts';
+import { RefusalError } from '../errors.ts';
 import { checkSize } from '../limits.ts';
 import { type Piece, textOf } from './fields.ts';
 import type { Operand } from './operand-lists.ts';
@@ -56,12 +56,12 @@ export function subjectsOf(pieces: readonly Piece[]): string[] {
     );
 }
 
-export function markError(source: string): NeedsDockerError {
+export function markError(source: string): RefusalError {
   return refusal(source, 'an empty text in quotes may keep Bash from matching');
 }
 
-function refusal(source: string, reason: string): NeedsDockerError {
-  return new NeedsDockerError(`it uses \`${source.slice(0, 80)}\` in \`case\`, where ${reason}`);
+function refusal(source: string, reason: string): RefusalError {
+  return new RefusalError(`it uses \`${source.slice(0, 80)}\` in \`case\`, where ${reason}`);
 }
 
 /** Bash does remove a mark that is the whole word. */

@@ -1,6 +1,5 @@
 /** The last steps of an expansion: field splitting at `IFS`, and pathname expansion over the container's files. */
 import { resolve } from 'node:path/posix';
-import { mayMatchImageFile } from '../image-files.ts';
 import { checkSize, pace } from '../limits.ts';
 import { unsupported } from '../process.ts';
 import { Glob, hasWildcard, PATTERN_CHARS_MAX } from './glob.ts';
@@ -146,11 +145,12 @@ export function isBlank(character: string): boolean {
 
 /** Returns whether a pattern would also find files of the real image. */
 function findsImageFiles(components: readonly string[], context: Context): boolean {
+  const { system } = context.machine;
   let directory = '';
   for (const component of components) {
     const glob = new Glob(component);
     if (glob.literal === null)
-      return mayMatchImageFile(directory, (it) => glob.matches(it), context);
+      return system.mayMatchFile(resolve(context.directory, directory), (it) => glob.matches(it));
     directory += `${glob.literal}/`;
   }
   return false;

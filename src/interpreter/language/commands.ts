@@ -61,10 +61,10 @@ const BUILTIN_PROGRAM = /^(?:[:[]|echo|false|printf|pwd|test|true)$/;
 /** Builtins, keywords and programs that the interpreter lacks, and that a real image may have. */
 const USUAL_COMMAND = new RegExp(
   `^(?:${`alias builtin getopts hash kill let mapfile readarray type typeset ulimit umask if for while case
-  java keytool python[\\d.]* pip3? perl apk apt apt-get yum dnf microdnf rpm dpkg busybox confluent-hub
+  java keytool python[\\d.]* pip3? perl apk apt apt-get yum dnf microdnf rpm dpkg busybox
   base64 comm df diff du envsubst find getent gunzip gzip install ip ln md5sum netstat nl od paste ping
   printenv ps readlink realpath rev rmdir sha\\d+sum shuf split stat su tac tar uname uniq unzip yes
-  .*/.* -.* kafka-.* connect-.* zookeeper-.*`
+  .*/.* -.*`
     .split(/\s+/)
     .join('|')})$`,
 );
@@ -296,6 +296,7 @@ function describe(command: string, names: Args, context: Context, programs: Prog
     return print([`/usr/local/bin/${name}`], context);
   if (name === 'which' || programs.has(name, context))
     return print([name.includes('/') ? name : `/usr/bin/${name}`], context);
-  if (USUAL_COMMAND.test(name)) throw unsupported(`${command} ${name}`);
+  if (USUAL_COMMAND.test(name) || context.machine.system.mayHaveProgram(name))
+    throw unsupported(`${command} ${name}`);
   return 1;
 }

@@ -5,7 +5,7 @@
  * `library` is that of C, and finds the extent and the groups of a match. The `automaton` only selects lines, and takes a
  * part that it cannot handle for any text.
  */
-import { UserError } from '../../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import { unsupported } from '../process.ts';
 import { CLASSES, encode, hasInvalidBytes, isWordCharacter } from './charset.ts';
 
