@@ -97,7 +97,8 @@ export function clientCommand(
 
 /** Returns the option of `odradek start` that runs a service in the broker's process. */
 export function embeddedOption(flag: string, title: string, defaultPort: number): Option {
-  return new Option(`${flag} [port]`, `also run a ${title} (default port: ${defaultPort})`)
+  const port = defaultPort === 0 ? 'a free port' : `port ${defaultPort}`;
+  return new Option(`${flag} [port]`, `also run a ${title} (default: ${port})`)
     .preset(String(defaultPort))
     .argParser(wholeNumber(0, 65535));
 }

@@ -49,7 +49,8 @@ export function addStart(program: Command): void {
     .addOption(
       new Option(
         '--docker [host:port]',
-        'also serve clients in containers, at this address; opens the port to the network',
+        'also serve clients in containers, at this address; opens the port to the network ' +
+          `(default: ${DOCKER_HOST}:${DOCKER_PORT})`,
       )
         .preset(`${DOCKER_HOST}:${DOCKER_PORT}`)
         .argParser(dockerAddress)

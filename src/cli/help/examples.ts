@@ -15,7 +15,7 @@ export const EXAMPLES: { readonly [command: string]: readonly string[] } = {
   ],
   run: [
     'odradek run -- npm test',
-    'odradek run --topic orders:3 -- go test ./...',
+    'odradek run --topic orders:3 -- go test -count=1 ./...',
     "odradek run --env APP_BROKERS --env 'KAFKA_URL=kafka://{host}:{port}' -- pytest",
   ],
   compose: ['odradek compose up -d', 'odradek compose -f stack.yaml logs kafka'],

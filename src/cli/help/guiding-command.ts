@@ -50,9 +50,9 @@ class ShortHelp extends Help {
     return super.subcommandTerm(command).replace(' [options]', '');
   }
 
-  /** An option that may be repeated starts with an empty list, which tells the reader nothing. */
+  /** The empty list with which a repeatable option starts tells the reader nothing, and a description names its own preset. */
   override optionDescription(option: Option): string {
-    return super.optionDescription(option).replace(' (default: [])', '');
+    return super.optionDescription(option).replace(/ \((?:default: \[\]|preset: "[^"]*")\)/, '');
   }
 }
 

@@ -17,10 +17,13 @@ const PARTITIONS = wholeNumber(1, 2 ** 31 - 1);
 /** Adds the options. With `isTemporary`, their help describes a broker in memory whose servers use free ports. */
 export function addBrokerOptions(command: Command, isTemporary: boolean): Command {
   const portOr = (usual: number): number => (isTemporary ? 0 : usual);
+  const portText = (usual: number): string => (isTemporary ? 'a free port' : String(usual));
   command
     .option(
       '-p, --port <port>',
-      `client port; 0 picks a free port (default: ${portOr(9092)})`,
+      isTemporary
+        ? 'client port, such as 9092 (default: a free port)'
+        : 'client port; 0 picks a free port (default: 9092)',
       PORT,
     )
     .addOption(
@@ -30,7 +33,10 @@ export function addBrokerOptions(command: Command, isTemporary: boolean): Comman
     )
     .option('--host <host>', 'address to listen on (default: 127.0.0.1 and ::1)')
     .option('--admin-port <port>', 'serve the HTTP admin API (health, metrics) on 127.0.0.1', PORT)
-    .option('--console', `serve the web console on the admin port (default: ${portOr(9644)})`)
+    .option(
+      '--console',
+      `serve the web console on the admin port, which is then ${portText(9644)} by default`,
+    )
     .option('--registry <url>', 'with --console: URL of an external schema registry', httpUrl)
     .addOption(
       embeddedOption('--schema-registry', 'schema registry', portOr(DEFAULT_REGISTRY_PORT)),
@@ -39,7 +45,7 @@ export function addBrokerOptions(command: Command, isTemporary: boolean): Comman
     .option('--connect [files...]', 'also run Kafka Connect, with the connectors of these files')
     .option(
       '--connect-port <port>',
-      `port of Connect's REST API (default: ${portOr(DEFAULT_CONNECT_PORT)})`,
+      `port of Connect's REST API (default: ${portText(DEFAULT_CONNECT_PORT)})`,
       PORT,
     )
     .option('--connect-worker <file>', "Connect's worker properties")

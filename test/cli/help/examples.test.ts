@@ -35,6 +35,15 @@ it('shows examples and no empty default in the help of every command', () => {
   }
 });
 
+it('the help of odradek run begins with what most runs need, and names no port 0 as a default', () => {
+  const help = helpOf(newProgram().commands.find((it) => it.name() === 'run')!);
+  const options = [...help.matchAll(/^ {2}(?:-\w, )?(--[\w-]+)/gm)].map(([, name]) => name);
+  const named = ['--port', '--compose', '--topic', '--check'];
+  expect(options.filter((it) => named.includes(it!))).toEqual(named);
+  expect(help).not.toMatch(/preset:|default(?:\s+port)?:\s+0\)/);
+  expect(help).toContain('go test -count=1');
+});
+
 it('has only examples that parse, and that run the command whose help shows them', async () => {
   for (const [path, examples] of Object.entries(EXAMPLES)) {
     for (const example of examples) {
