@@ -1,4 +1,5 @@
 /** `odradek start --detach`, `status` and `stop`. Each test has its own temporary directory, and so its own brokers. */
+
 import { execFile } from 'node:child_process';
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -6,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { accepts } from '../../support/accepts.js';
 import { freePorts } from '../../support/free-port.js';
+import { addressesIn } from '../../support/process/child.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { buildProgram, Program } from '../program-process.ts';
 
@@ -58,7 +60,7 @@ function controlFiles(): string[] {
 
 it('a detached broker is ready at once, is listed, and shuts down cleanly', async () => {
   const { stdout } = await odradek([...DETACH, '--topic', 'orders']);
-  const [, address] = /^odradek: serving on (\S+) /.exec(stdout)!;
+  const [address] = addressesIn(stdout);
   expect(await accepts(address!)).toBe(true);
   const [status] = JSON.parse((await odradek(['status', '--json'])).stdout);
   expect(status.bootstrapServers).toBe(address);

@@ -1,5 +1,5 @@
 /** No broker is left behind when it runs below `npm start` or `npx`, and a taken port fails startup without side effects. */
-import { type ChildProcess, spawn } from 'node:child_process';
+
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { isForegroundScript } from '../../../src/platform/process/parent-exit.ts';
 import { accepts } from '../../support/accepts.js';
+import { Child } from '../../support/process/child.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { buildProgram, killAll, Program } from '../program-process.ts';
 
@@ -38,23 +39,15 @@ afterEach(killAll);
 /** Kills the process once the broker below it serves, and waits until no process holds the output pipe. */
 async function expectNoSurvivor(args: readonly string[], signal: NodeJS.Signals): Promise<void> {
   const env = { ...process.env, npm_config_update_notifier: 'false' };
-  const child: ChildProcess = spawn(process.execPath, args, {
+  const child = new Child(process.execPath, args, {
     cwd: project,
     env,
     stdio: ['ignore', 'pipe', 'ignore'],
   });
-  let output = '';
-  let address = '';
-  for await (const chunk of child.stdout!) {
-    output += chunk;
-    if (address !== '') continue;
-    address = /serving on ([^\s,]+)/.exec(output)?.[1] ?? '';
-    if (address === '') continue;
-    expect(await accepts(address)).toBe(true);
-    child.kill(signal);
-  }
-  expect(address, output).not.toBe('');
-  expect(await accepts(address)).toBe(false);
+  const [address] = await child.serving();
+  expect(await accepts(address!)).toBe(true);
+  await child.stop(signal);
+  expect(await accepts(address!)).toBe(false);
 }
 
 describe('npm start', () => {

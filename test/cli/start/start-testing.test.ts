@@ -1,4 +1,5 @@
 /** `odradek start --testing --with-parent`, as tests in other languages start it. */
+
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
@@ -8,6 +9,7 @@ import { promisify } from 'node:util';
 import { afterEach, beforeAll, expect, it } from 'vitest';
 import { startTestBroker } from '../../../src/testing/index.ts';
 import { accepts } from '../../support/accepts.js';
+import { Child } from '../../support/process/child.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { buildProgram, killAll, Program } from '../program-process.ts';
 import { runCommand } from '../run-command.ts';
@@ -34,21 +36,12 @@ it.each([
 ])('shuts down %s when its parent is killed', async (_name, more) => {
   const words = JSON.stringify([ODRADEK, ...ONE, ...more, '--with-parent']);
   const code = `require('child_process').spawn(process.execPath, ${words}, { stdio: 'inherit' })`;
-  const parent = spawn(process.execPath, ['-e', code], { stdio: ['ignore', 'pipe', 'ignore'] });
-  let output = '';
-  const ended = new Promise((resolve) => parent.stdout.once('end', resolve));
-  const address = await new Promise<string>((resolve) => {
-    parent.stdout.on('data', (chunk) => {
-      output += chunk;
-      const [, found] = /serving on ([^ ,]+)[ ,]/.exec(output) ?? [];
-      if (found !== undefined) resolve(found);
-    });
-  });
-  expect(await accepts(address)).toBe(true);
-  parent.kill('SIGKILL');
-  // The pipe closes when the broker, its last writer, has exited.
-  await ended;
-  expect(await accepts(address)).toBe(false);
+  const parent = new Child(process.execPath, ['-e', code], { stdio: ['ignore', 'pipe', 'ignore'] });
+  const [address] = await parent.serving();
+  expect(await accepts(address!)).toBe(true);
+  // This waits for the pipe to close, which it does when the broker, its last writer, has exited.
+  await parent.kill();
+  expect(await accepts(address!)).toBe(false);
 });
 
 type Addresses = {

@@ -1,13 +1,14 @@
 // `odradek start` as a child process on Windows, with a kafkajs client.
 import assert from 'node:assert/strict';
-import { execFile, spawn } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import kafkajs from 'kafkajs';
+import { running } from '../../support/process/child.js';
+import { Odradek } from '../../support/process/odradek.js';
 import { until } from '../../support/until.js';
 
 const LAUNCHER = resolve('node_modules/odradek/bin/odradek.js');
@@ -25,17 +26,12 @@ const CONFIG = [
   'offsets.topic.num.partitions=1',
 ].flatMap((setting) => ['--override', setting]);
 
-const running = new Set();
-
 /** Resolves to standard output. */
 export async function odradek(...args) {
   return (await promisify(execFile)(process.execPath, [LAUNCHER, ...args])).stdout;
 }
 
-/**
- * Polls while a broker of the scenario runs. This file is copied into a project of its own, where it cannot import
- * test/support/until.js.
- */
+/** Polls while a broker of the scenario runs. */
 export function untilWhileRunning(condition) {
   const check = async () => {
     const value = await condition();
@@ -49,18 +45,13 @@ export function killBrokers() {
   return Promise.all([...running].map((broker) => broker.kill()));
 }
 
-export class BrokerProcess {
-  log = '';
-
+export class BrokerProcess extends Odradek {
   static async start(dataDir, { args = [], readsLog = true } = {}) {
-    const broker = new BrokerProcess(
-      [...CONFIG, '--port', '0', '--data-dir', dataDir, ...args],
-      readsLog,
-    );
-    const [line] = await Promise.race([once(broker.child.stdout, 'data'), broker.exited]);
+    const start = ['start', ...CONFIG, '--port', '0', '--data-dir', dataDir, ...args];
+    const broker = new BrokerProcess(start, { script: LAUNCHER });
+    if (!readsLog) broker.child.stderr.pause();
     broker.dataDir = dataDir;
-    broker.address = /serving on (\S+)/.exec(line)?.[1];
-    assert.ok(broker.address, `startup failed: ${broker.log}`);
+    [broker.address] = await broker.serving();
     broker.kafka = new kafkajs.Kafka({
       brokers: [broker.address],
       logLevel: kafkajs.logLevel.NOTHING,
@@ -71,24 +62,6 @@ export class BrokerProcess {
     broker.producer = broker.kafka.producer({ allowAutoTopicCreation: false });
     await Promise.all([broker.admin.connect(), broker.producer.connect()]);
     return broker;
-  }
-
-  constructor(args, readsLog) {
-    const nodeArgs = [
-      '--require',
-      resolve('suites/windows/signal-bridge.cjs'),
-      LAUNCHER,
-      'start',
-      ...args,
-    ];
-    this.child = spawn(process.execPath, nodeArgs, { stdio: ['ignore', 'pipe', 'pipe', 'ipc'] });
-    if (readsLog) {
-      this.child.stderr.on('data', (chunk) => {
-        this.log += chunk;
-      });
-    }
-    running.add(this);
-    this.exited = once(this.child, 'exit').finally(() => running.delete(this));
   }
 
   createTopic(topic, configs = {}) {
@@ -123,14 +96,12 @@ export class BrokerProcess {
 
   async shutDown({ signal = 'SIGINT', exitCode = 0 } = {}) {
     await this.disconnect();
-    this.child.send({ signal });
-    assert.deepEqual(await this.exited, [exitCode, null], this.log);
-    assert.ok(existsSync(join(this.dataDir, '.kafka_cleanshutdown')), this.log);
+    assert.equal(await this.stop(signal), exitCode, this.tail());
+    assert.ok(existsSync(join(this.dataDir, '.kafka_cleanshutdown')), this.tail());
   }
 
   async kill() {
-    this.child.kill();
-    await this.exited;
+    await super.kill();
     await this.disconnect();
   }
 

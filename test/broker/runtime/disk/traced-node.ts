@@ -1,7 +1,5 @@
 /** Runs `odradek start` on a real directory, and traces its calls: those of node:fs, or with TRACER=strace the kernel's. */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
@@ -11,7 +9,9 @@ import {
   type PartialRequest,
   type ResponseOf,
 } from '../../../simulator/messages.ts';
-import { root } from '../../../support/run.js';
+import { Child } from '../../../support/process/child.js';
+import { launcher } from '../../../support/process/odradek.js';
+import { writeProperties } from '../../../support/properties.js';
 import { TcpClient } from '../../../support/tcp-client.ts';
 import { until } from '../../../support/until.js';
 import { type Call, FileStates, parseStrace, STRACE_OPTIONS } from './call-trace.ts';
@@ -31,45 +31,28 @@ export class TracedNode {
   private readonly directory: string = realpathSync.native(mkdtempSync(join(tmpdir(), 'odradek-')));
   readonly logDir: string = join(this.directory, 'new', 'data');
   private readonly traceFile: string = join(this.directory, 'trace');
-  private readonly child: ChildProcess;
-  private readonly exited: Promise<unknown>;
-  private output = '';
+  private readonly process: Child;
   private client: TcpClient | null = null;
   /** Far above the correlation ids of the node's own requests. */
   private lastCorrelationId = 1_000_000;
 
   constructor(properties: Readonly<Record<string, string>>) {
     const configFile = join(this.directory, 'server.properties');
-    const all = { ...properties, 'log.dirs': this.logDir.replaceAll('\\', '/') };
-    writeFileSync(
-      configFile,
-      Object.entries(all)
-        .map(([key, value]) => `${key}=${value}\n`)
-        .join(''),
-    );
+    writeProperties(configFile, { ...properties, 'log.dirs': this.logDir.replaceAll('\\', '/') });
     const [command, ...args] = [
       ...(USES_STRACE ? ['strace', ...STRACE_OPTIONS, `--output=${this.traceFile}`] : []),
       ...[process.execPath, '--require', join(import.meta.dirname, 'trace-calls.cjs')],
-      ...[join(root, 'bin/odradek.js'), 'start', '--config', configFile],
+      ...[launcher, 'start', '--config', configFile],
     ];
     // strace does not see what libuv submits through io_uring.
     const tracing = USES_STRACE ? { UV_USE_IO_URING: '0' } : { TRACE_FILE: this.traceFile };
-    this.child = spawn(command!, args, { env: { ...process.env, ...tracing } });
-    this.exited = once(this.child, 'exit');
-    for (const stream of [this.child.stdout!, this.child.stderr!]) {
-      stream.on('data', (chunk) => {
-        this.output += chunk;
-      });
-    }
+    this.process = new Child(command!, args, { env: { ...process.env, ...tracing } });
   }
 
   /** Waits until the node announces its port, and connects to it. */
   async connect(): Promise<void> {
-    const [, port] = await until("the node's address", WAIT_MS, () => {
-      if (this.child.exitCode !== null) throw new Error(`the node has exited: ${this.output}`);
-      return /serving on 127\.0\.0\.1:(\d+) /.exec(this.output);
-    });
-    this.client = await TcpClient.open(Number(port));
+    const [address] = await this.process.serving();
+    this.client = await TcpClient.open(Number(address!.split(':')[1]));
   }
 
   calls(): Call[] {
@@ -86,7 +69,8 @@ export class TracedNode {
     const id = ++this.lastCorrelationId;
     const requestedAt = this.calls().length;
     const frame = await this.client!.exchange(encodeRequest(api, version, request, id));
-    if (frame === null) throw new Error(`${api}: the connection was closed: ${this.output}`);
+    if (frame === null)
+      throw new Error(`${api}: the connection was closed: ${this.process.output}`);
     const before = await until(`the response to ${api} in the trace`, WAIT_MS, () => {
       const calls = this.calls();
       const at = calls.findIndex((call) => call.kind === 'send' && call.correlationId === id);
@@ -100,8 +84,8 @@ export class TracedNode {
   /** Shuts the node down gracefully. */
   async stop(): Promise<void> {
     await this.client?.close();
-    this.child.stdin!.end();
-    await this.exited;
+    this.process.child.stdin!.end();
+    await this.process.ended;
   }
 
   async remove(): Promise<void> {
