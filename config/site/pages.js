@@ -13,6 +13,8 @@ import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const INDEX = 'docs/README.md';
+/** The pages that a released version has named in a message, and that have moved since. */
+const MOVED = { 'docs/testing/hosts.md': 'docs/reference/hosts.md' };
 /** Matches code, which stays as it is, or a link, with its text and its target. */
 const CODE_OR_LINK = /^ *```[\s\S]*?^ *```|`[^`\n]*`|\[((?:`[^`\n]*`|[^[\]`])*)\]\(([^)\s]+)\)/gm;
 
@@ -69,6 +71,17 @@ function landingPage(sourceUrl) {
   return textOf('config/site/home.md') + convertPage('README.md', sections, sourceUrl);
 }
 
+/**
+ * Returns a page that sends the browser from a page's old address to its new one.
+ * @type {(from: string, to: string) => string}
+ */
+function redirectPage(from, to) {
+  const path = posix.relative(posix.dirname(from), to);
+  const refresh = { 'http-equiv': 'refresh', content: `0; url=${path.replace(/\.md$/, '.html')}` };
+  const settings = JSON.stringify({ search: false, head: [['meta', refresh]] });
+  return `---\n${settings}\n---\n${convertPage(from, `This page has [moved](${path}).`)}\n`;
+}
+
 /** @type {(directory: string, sourceUrl?: string) => void} */
 export function writePages(directory, sourceUrl) {
   rmSync(directory, { recursive: true, force: true });
@@ -83,6 +96,8 @@ export function writePages(directory, sourceUrl) {
     mkdirSync(dirname(file), { recursive: true });
     writeFileSync(file, convertPage(page, textOf(page), sourceUrl));
   }
+  for (const [from, to] of Object.entries(MOVED))
+    writeFileSync(join(directory, sitePathOf(from)), redirectPage(from, to));
   writeFileSync(join(directory, 'index.md'), landingPage(sourceUrl));
 }
 

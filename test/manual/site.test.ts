@@ -1,11 +1,14 @@
 /** Tests how the manual's pages are converted for the site. The CI stage `site` builds it. */
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { root, textOf } from './pages.ts';
 
-const { convertPage, sidebar } = (await import(join(root, 'config/site/pages.js'))) as {
+const { convertPage, sidebar, writePages } = (await import(join(root, 'config/site/pages.js'))) as {
   convertPage(page: string, text: string, sourceUrl?: string): string;
   sidebar(): object[];
+  writePages(directory: string): void;
 };
 
 const PAGE = 'docs/operating/service.md';
@@ -46,4 +49,12 @@ it('the sidebar has the sections of the index', () => {
     text: 'Start',
     items: expect.arrayContaining([{ text: 'Installation', link: '/installing.md' }]),
   });
+});
+
+it('a page that a released version names redirects to its new address', () => {
+  const directory = temporaryDirectory();
+  writePages(directory);
+  expect(readFileSync(join(directory, 'testing/hosts.md'), 'utf8')).toContain(
+    '{"http-equiv":"refresh","content":"0; url=../reference/hosts.html"}',
+  );
 });
