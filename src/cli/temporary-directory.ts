@@ -1,8 +1,10 @@
 /** Provides a private temporary directory for the duration of a command. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { UserError } from '../base/user-error.ts';
+import { TEMPORARY_VARIABLE } from '../platform/files/temporary-files.ts';
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
@@ -33,7 +35,7 @@ function create(): string {
     return mkdtempSync(join(tmpdir(), 'odradek-'));
   } catch (error) {
     throw new UserError(
-      `cannot create a temporary directory; set TMPDIR to a writable one: ${(error as Error).message}`,
+      `cannot create a temporary directory; set ${TEMPORARY_VARIABLE} to a writable one: ${(error as Error).message}`,
     );
   }
 }

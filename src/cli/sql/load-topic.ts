@@ -7,6 +7,7 @@ import type { DuckDBConnection } from '@duckdb/node-api';
 import { UserError } from '../../base/user-error.ts';
 import type { Client } from '../../client/client.ts';
 import { partitionsWithLeaders } from '../../client/partition-offsets.ts';
+import { TEMPORARY_VARIABLE } from '../../platform/files/temporary-files.ts';
 import { RecordFile } from '../../sql/record-file.ts';
 import type { LoadedTopic } from '../../sql/run-query.ts';
 import { topicViewSql } from '../../sql/topic-view.ts';
@@ -89,7 +90,8 @@ function appendTo(path: string, bytes: Buffer): void {
     appendFileSync(path, bytes);
   } catch (error) {
     throw new UserError(
-      `cannot copy the records to the temporary directory; set TMPDIR to one with enough space: ${(error as Error).message}`,
+      'cannot copy the records to the temporary directory; ' +
+        `set ${TEMPORARY_VARIABLE} to one with enough space: ${(error as Error).message}`,
     );
   }
 }

@@ -7,6 +7,9 @@ import { lstatSync, lutimesSync, mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { clearInterval, setInterval, wallMs } from '../real-time.ts';
 
+/** The environment variable that sets the temporary directory, for messages. Windows ignores TMPDIR. */
+export const TEMPORARY_VARIABLE: string = process.platform === 'win32' ? 'TEMP' : 'TMPDIR';
+
 const CHECK_INTERVAL_MS = 1000;
 const UNREAD_MS_MAX = 60 * 60 * 1000;
 

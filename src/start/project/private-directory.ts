@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { messageOf } from '../../base/error-message.ts';
 import { UserError } from '../../base/user-error.ts';
-import { isPrivate } from '../../platform/files/temporary-files.ts';
+import { isPrivate, TEMPORARY_VARIABLE } from '../../platform/files/temporary-files.ts';
 
 type Purpose = 'detached' | 'brokers' | 'logs';
 
@@ -29,6 +29,6 @@ export function privateDirectory(purpose: Purpose): string {
 
 export function unusableError(directory: string, reason: string): UserError {
   return new UserError(
-    `cannot keep track of detached brokers in ${directory}: ${reason}. Set TMPDIR to another directory`,
+    `cannot keep track of detached brokers in ${directory}: ${reason}. Set ${TEMPORARY_VARIABLE} to another directory`,
   );
 }

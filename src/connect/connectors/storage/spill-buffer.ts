@@ -2,12 +2,14 @@
  * Byte buffers that move to a temporary file when memory is short. A sink that writes files cannot bound its memory by
  * ending them early: where a file ends must depend only on its records, or a restart would store records twice.
  */
+
 import { randomUUID } from 'node:crypto';
 import { type FileHandle, open, unlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { getHeapStatistics } from 'node:v8';
 import { messageOf } from '../../../base/error-message.ts';
+import { TEMPORARY_VARIABLE } from '../../../platform/files/temporary-files.ts';
 import { ByteWriter } from '../../../schema/core/data/byte-writer.ts';
 import { ConnectError } from '../../data/errors.ts';
 
@@ -98,7 +100,7 @@ export class SpillArea {
     } catch (cause) {
       throw new ConnectError(
         `The open files do not fit in memory, and cannot be buffered in ${tmpdir()}: ${messageOf(cause)}. ` +
-          'Set TMPDIR to a writable directory with free space, or lower flush.size',
+          `Set ${TEMPORARY_VARIABLE} to a writable directory with free space, or lower flush.size`,
         { cause },
       );
     }

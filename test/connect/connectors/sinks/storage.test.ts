@@ -1,4 +1,5 @@
 /** The code that the S3 and HDFS sinks share, on a store in memory. The suites `s3` and `hdfs` use real servers. */
+
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Prng } from '../../../../src/base/prng.ts';
@@ -25,6 +26,7 @@ import { type Data, NULL_DATA, Struct } from '../../../../src/connect/data/data.
 import { RetriableError } from '../../../../src/connect/data/errors.ts';
 import type { SinkRecord } from '../../../../src/connect/data/record.ts';
 import { structSchema } from '../../../../src/connect/data/schemas.ts';
+import { TEMPORARY_VARIABLE } from '../../../../src/platform/files/temporary-files.ts';
 import { order, problemsOf, schemaless, sinkRecord, testContext } from './sink-harness.ts';
 
 const HOUR_MS = 3_600_000;
@@ -356,9 +358,9 @@ describe('memory', () => {
 
   it('a task that cannot spill fails with the cause', async () => {
     onTestFinished(() => void vi.unstubAllEnvs());
-    vi.stubEnv('TMPDIR', '/no/such/directory');
+    vi.stubEnv(TEMPORARY_VARIABLE, '/no/such/directory');
     await expect(writeWithin(new MemoryBudget(1000), FORMATS.JSON())).rejects.toThrow(
-      /ENOENT.*Set TMPDIR/,
+      new RegExp(`ENOENT.*Set ${TEMPORARY_VARIABLE} `),
     );
   });
 });
