@@ -1,6 +1,4 @@
 /** The three larger examples of the manual. They import the built package. They also run as programs. */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,6 +7,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import * as deduplication from '../../docs/examples/streams/deduplication.js';
 import * as music from '../../docs/examples/streams/music-charts.js';
 import * as validation from '../../docs/examples/streams/order-validation.js';
+import { Odradek } from '../support/process/odradek.js';
 import { startKafka, WAIT_OPTIONS } from './instances.ts';
 
 const HOUR_MS = 3_600_000;
@@ -17,13 +16,12 @@ const partitioned = (...names) =>
 
 function startProgram(name, args, env = {}) {
   const path = fileURLToPath(new URL(`../../docs/examples/streams/${name}.js`, import.meta.url));
-  const child = spawn(process.execPath, [path, ...args], { env: { ...process.env, ...env } });
-  const program = { child, output: '', exited: once(child, 'exit') };
-  for (const stream of [child.stdout, child.stderr])
-    stream.on('data', (it) => {
-      program.output += it;
-    });
-  onTestFinished(() => child.kill('SIGKILL'));
+  const program = new Odradek(args, {
+    script: path,
+    endEvent: 'close',
+    env: { ...process.env, ...env },
+  });
+  onTestFinished(() => program.kill());
   return program;
 }
 
@@ -79,8 +77,7 @@ describe('music charts', () => {
       await expect.poll(activeCount, WAIT_OPTIONS).toBe(6);
       await expect.poll(() => answers(program), WAIT_OPTIONS).toEqual(expected);
     }
-    programs[0].child.kill('SIGTERM');
-    expect(await programs[0].exited).toEqual([0, null]);
+    expect(await programs[0].stop()).toBe(0);
     await expect.poll(() => answers(programs[1]), WAIT_OPTIONS).toEqual(expected);
   });
 });
@@ -128,8 +125,7 @@ describe('order validation', () => {
     const unfinished = kafka.faults.add({ api: 'EndTxn', connection: 'close' });
     const first = start();
     await unfinished.hit();
-    first.child.kill('SIGKILL');
-    await first.exited;
+    await first.kill();
     unfinished.remove();
     start();
     const sold = await kafka.records('orders-validated', { count: 2500 });
@@ -183,8 +179,7 @@ describe('deduplication', () => {
       const program = startProgram('deduplication', [kafka.bootstrapServers, stateDir]);
       await kafka.records('unique-events', { count });
       await kafka.group('deduplication').caughtUp();
-      program.child.kill('SIGTERM');
-      expect(await program.exited).toEqual([0, null]);
+      expect(await program.stop()).toBe(0);
       expect(program.output).toMatch(/^(task 1_\d restored 0 records\n){3}$/);
     }
     expect(await kafka.records('unique-events')).toHaveLength(200);

@@ -1,6 +1,5 @@
 /** The examples of the manual, and what the built entry point loads. They import the built package. */
-import { execFile, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFile } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -8,6 +7,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import * as fraud from '../../docs/examples/streams/fraud-alert.js';
 import * as regions from '../../docs/examples/streams/users-per-region.js';
 import { startTestBroker } from '../../src/testing/index.ts';
+import { Odradek } from '../support/process/odradek.js';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -18,12 +18,9 @@ it('word count runs as a program, and ends cleanly on SIGTERM', async () => {
     topics: { lines: { records }, counts: {} },
   });
   onTestFinished(() => kafka.stop());
-  const child = spawn(
-    process.execPath,
-    ['docs/examples/streams/word-count.js', kafka.bootstrapServers],
-    { cwd: root },
-  );
-  onTestFinished(() => child.kill('SIGKILL'));
+  const script = 'docs/examples/streams/word-count.js';
+  const program = new Odradek([kafka.bootstrapServers], { script, cwd: root });
+  onTestFinished(() => program.kill());
   const counts = await kafka.records('counts', {
     count: 4,
     decode: (bytes) => Number(bytes.readBigInt64BE()),
@@ -34,8 +31,7 @@ it('word count runs as a program, and ends cleanly on SIGTERM', async () => {
     or: 1,
     not: 1,
   });
-  child.kill('SIGTERM');
-  expect(await once(child, 'exit')).toEqual([0, null]);
+  expect(await program.stop()).toBe(0);
   expect(kafka.audit()).toMatchObject({ losses: [], risks: [] });
 });
 
