@@ -129,6 +129,11 @@ export const ON_DEMAND = [
     summary: 'five clients through a day without faults, beside Apache Kafka',
   },
   {
+    name: 'windows-tests',
+    main: 'test/suites/windows/npm-test.js',
+    summary: '`npm test` with Node for Windows under Wine',
+  },
+  {
     name: 'coverage',
     main: 'test/tools/soak/coverage.js',
     summary: "the branches of the broker's cores that the simulators reach",
