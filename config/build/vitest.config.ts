@@ -9,6 +9,7 @@ import { defineConfig, type Plugin, type ViteUserConfig } from 'vitest/config';
 import { BaseSequencer, type InlineConfig, parseCLI, type TestSpecification } from 'vitest/node';
 import { isDeterministic } from '../../test/layers.ts';
 import { CpuReporter } from '../../test/support/cpu-reporter.ts';
+import { PORTABLE_TITLES, POSIX_FILES } from '../../test/support/not-on-windows.ts';
 import { isBuildCurrent } from './build-state.js';
 import { compiledModules } from './compiled-modules.ts';
 
@@ -30,8 +31,11 @@ delete process.env['NODE_EXTRA_CA_CERTS'];
 /** The suites in these folders have their own runners. */
 const SUITES = ['clients', 'install'];
 
+const isWindows = process.platform === 'win32';
+
 /** Names that start with a dot are editors' lock files. */
 const EXCLUDED = ['**/.*', `test/suites/{${SUITES}}/**`, ...(runsLongFiles ? [] : ['**/*.long.*'])];
+if (isWindows) EXCLUDED.push(...POSIX_FILES);
 
 /**
  * These files replace or reload modules, which works only for modules that vitest has transformed. It transforms all but the
@@ -92,6 +96,7 @@ class Sequencer extends BaseSequencer {
 const COMMON: InlineConfig = {
   root,
   setupFiles: SETUP,
+  ...(isWindows && { testNamePattern: PORTABLE_TITLES }),
   env: { TEST_TIER: isFullTier ? 'all' : 'short' },
   // The timeouts only catch hangs. The longest test takes half a minute on an idle machine.
   testTimeout: 600_000,

@@ -23,15 +23,12 @@ it("returns another process's anonymous memory on Linux, and null once it has ex
   expect(anonymousMemoryBytes(child.pid!)).toBeNull();
 });
 
-it.runIf(process.platform !== 'win32')(
-  'looks a process up on macOS before startup can continue',
-  async () => {
-    const { platform } = process;
-    onTestFinished(() => void Object.defineProperty(process, 'platform', { value: platform }));
-    Object.defineProperty(process, 'platform', { value: 'darwin' });
-    const nextTurn = new Promise((resolve) => setImmediate(resolve, 'the next turn'));
-    expect(await Promise.race([describeProcess(process.pid), nextTurn])).toMatchObject({
-      parentId: process.ppid,
-    });
-  },
-);
+it('looks a process up on macOS before startup can continue', async () => {
+  const { platform } = process;
+  onTestFinished(() => void Object.defineProperty(process, 'platform', { value: platform }));
+  Object.defineProperty(process, 'platform', { value: 'darwin' });
+  const nextTurn = new Promise((resolve) => setImmediate(resolve, 'the next turn'));
+  expect(await Promise.race([describeProcess(process.pid), nextTurn])).toMatchObject({
+    parentId: process.ppid,
+  });
+});

@@ -49,21 +49,19 @@ it.each(cases.filter(([, it]) => !it.needsProcess))('without npm: %s', async (_,
   expect(existsSync(join(home, 'out', locked.path, 'package.json'))).toBe(!setup.fails);
 });
 
-if (process.platform !== 'win32') {
-  it.each(cases)('as npm install: %s', async (_, setup) => {
-    const own = await prepare(setup);
-    if (setup.needsProcess || setup.cwd !== undefined) addNpm(own.home);
-    expect(await failureOf(download(own))).toEqual(
-      setup.fails ? expect.stringContaining('cannot download') : null,
-    );
-  });
+it.each(cases)('as npm install: %s', async (_, setup) => {
+  const own = await prepare(setup);
+  if (setup.needsProcess || setup.cwd !== undefined) addNpm(own.home);
+  expect(await failureOf(download(own))).toEqual(
+    setup.fails ? expect.stringContaining('cannot download') : null,
+  );
+});
 
-  it("installs offline from npm's cache", async () => {
-    const place = await prepare({ npmrc: TOKEN });
-    const offline = { ...place, env: { ...place.env, NPM_CONFIG_OFFLINE: 'true' } };
-    await expect(download(offline)).rejects.toThrow('no cached response');
-    await npmInstall(place);
-    await download(offline);
-    expect(existsSync(join(place.home, 'out', locked.path, 'package.json'))).toBe(true);
-  });
-}
+it("installs offline from npm's cache", async () => {
+  const place = await prepare({ npmrc: TOKEN });
+  const offline = { ...place, env: { ...place.env, NPM_CONFIG_OFFLINE: 'true' } };
+  await expect(download(offline)).rejects.toThrow('no cached response');
+  await npmInstall(place);
+  await download(offline);
+  expect(existsSync(join(place.home, 'out', locked.path, 'package.json'))).toBe(true);
+});

@@ -45,16 +45,14 @@ it('stops a running query on SIGINT and leaves no file behind', async () => {
   expect(readdirSync(path)).toEqual([]);
 });
 
-if (process.platform !== 'win32') {
-  it('reports that the copy of a topic does not fit, and leaves no file behind', async () => {
-    const { path, env } = newTemporaryDirectory();
-    // The limit is in blocks of 512 bytes. It leaves room for DuckDB's empty database.
-    const limited = ['-c', 'ulimit -f 28; exec "$@"', 'sh', process.execPath, ODRADEK];
-    const run = promisify(execFile)('sh', [...limited, 'sql', 'from pages', ...bootstrap], { env });
-    await expect(run).rejects.toMatchObject({
-      stdout: '',
-      stderr: expect.stringContaining('set TMPDIR to one with enough space'),
-    });
-    expect(readdirSync(path)).toEqual([]);
+it('reports that the copy of a topic does not fit, and leaves no file behind', async () => {
+  const { path, env } = newTemporaryDirectory();
+  // The limit is in blocks of 512 bytes. It leaves room for DuckDB's empty database.
+  const limited = ['-c', 'ulimit -f 28; exec "$@"', 'sh', process.execPath, ODRADEK];
+  const run = promisify(execFile)('sh', [...limited, 'sql', 'from pages', ...bootstrap], { env });
+  await expect(run).rejects.toMatchObject({
+    stdout: '',
+    stderr: expect.stringContaining('set TMPDIR to one with enough space'),
   });
-}
+  expect(readdirSync(path)).toEqual([]);
+});

@@ -74,21 +74,18 @@ it('starts no further run after a signal that the command has handled', async ()
   expect(program.output).toBe('waiting\nodradek chaos: interrupted in the run without faults\n');
 });
 
-it.runIf(process.platform !== 'win32')(
-  'a time limit also ends a descendant that ignores SIGTERM',
-  async () => {
-    const directory = temporaryDirectory();
-    const file = join(directory, 'port');
-    const listens = `process.on('SIGTERM', () => {});
+it('a time limit also ends a descendant that ignores SIGTERM', async () => {
+  const directory = temporaryDirectory();
+  const file = join(directory, 'port');
+  const listens = `process.on('SIGTERM', () => {});
     const server = net.createServer().listen(0, '127.0.0.1', () => fs.writeFileSync(process.argv[1], String(server.address().port)))`;
-    const command = ['sh', '-c', '"$@"; exit', 'sh', ...node(listens), file];
-    expect(await runInForeground(command, process.env, { output: 'none', limitMs: 10_000 })).toBe(
-      'SIGTERM',
-    );
-    const address = `127.0.0.1:${readFileSync(file, 'utf8')}`;
-    await waitUntil(async () => !(await accepts(address)), 'the descendant to exit');
-  },
-);
+  const command = ['sh', '-c', '"$@"; exit', 'sh', ...node(listens), file];
+  expect(await runInForeground(command, process.env, { output: 'none', limitMs: 10_000 })).toBe(
+    'SIGTERM',
+  );
+  const address = `127.0.0.1:${readFileSync(file, 'utf8')}`;
+  await waitUntil(async () => !(await accepts(address)), 'the descendant to exit');
+});
 
 it.each([
   [[], 0],

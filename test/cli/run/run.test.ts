@@ -95,7 +95,7 @@ it('no broker outlives odradek run after SIGKILL', async () => {
   await expect.poll(findAccepting, PATIENT).not.toContain(true);
 });
 
-describe.runIf(process.platform !== 'win32')('with POSIX signals', () => {
+describe('with POSIX signals', () => {
   it('passes a signal on, and keeps the broker running while the command cleans up', async () => {
     const code = `process.on('SIGINT', () => console.log('cleaning up')); ${WAITS}`;
     const run = Run.script(code);

@@ -140,19 +140,16 @@ it('a broker shuts down if --detach is killed while it waits for the startup', a
   expect(controlFiles()).toEqual([]);
 });
 
-it.runIf(process.platform !== 'win32')(
-  'a suspended broker and a shared directory are reported',
-  async () => {
-    const { pid } = await detach(['--memory']);
-    const [{ logFile }] = JSON.parse((await odradek(['status', '--json'])).stdout);
-    process.kill(pid, 'SIGSTOP');
-    const suspended = await odradek(['stop']).finally(() => process.kill(pid, 'SIGCONT'));
-    expect(suspended).toMatchObject({
-      code: 1,
-      stderr: expect.stringContaining('does not respond'),
-    });
-    expect(await odradek(['stop'])).toMatchObject({ code: 0 });
-    chmodSync(dirname(logFile), 0o777);
-    expect((await odradek(['status'])).stderr).toContain('other users have access to it');
-  },
-);
+it('a suspended broker and a shared directory are reported', async () => {
+  const { pid } = await detach(['--memory']);
+  const [{ logFile }] = JSON.parse((await odradek(['status', '--json'])).stdout);
+  process.kill(pid, 'SIGSTOP');
+  const suspended = await odradek(['stop']).finally(() => process.kill(pid, 'SIGCONT'));
+  expect(suspended).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('does not respond'),
+  });
+  expect(await odradek(['stop'])).toMatchObject({ code: 0 });
+  chmodSync(dirname(logFile), 0o777);
+  expect((await odradek(['status'])).stderr).toContain('other users have access to it');
+});

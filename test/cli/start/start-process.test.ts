@@ -64,16 +64,13 @@ describe('a broker keeps running', () => {
   });
 
   // Windows terminates the processes of a closed console, so the broker shuts down there.
-  it.runIf(process.platform !== 'win32')(
-    'a broker keeps running when its terminal closes',
-    async () => {
-      const program = new Program([...ONE, '--memory']);
-      const addresses = await program.serving();
-      program.child.kill('SIGHUP');
-      await expectToServeOn(addresses);
-      expect(await program.stop()).toBe(0);
-    },
-  );
+  it('a broker keeps running when its terminal closes', async () => {
+    const program = new Program([...ONE, '--memory']);
+    const addresses = await program.serving();
+    program.child.kill('SIGHUP');
+    await expectToServeOn(addresses);
+    expect(await program.stop()).toBe(0);
+  });
 
   it.runIf(process.platform === 'linux')(
     'a broker keeps running when the disk of its log file is full',

@@ -89,15 +89,12 @@ it.each<[string, object, object, string]>([
   );
 });
 
-it.runIf(process.platform !== 'win32')(
-  'warns of a symbolic link, which could lead to the data',
-  () => {
-    const planned = plan({ queue: BITNAMI }, DATA);
-    symlinkSync('data', join(planned.project.directory, 'queue/current'));
-    expect(restoredIn('queue', planned)).toEqual([]);
-    expect(planned.notes('up')).toContain('queue does not get /bitnami/kafka/current');
-  },
-);
+it('warns of a symbolic link, which could lead to the data', () => {
+  const planned = plan({ queue: BITNAMI }, DATA);
+  symlinkSync('data', join(planned.project.directory, 'queue/current'));
+  expect(restoredIn('queue', planned)).toEqual([]);
+  expect(planned.notes('up')).toContain('queue does not get /bitnami/kafka/current');
+});
 
 it.each<[object]>([
   [{ kafka: CONFLUENT }],

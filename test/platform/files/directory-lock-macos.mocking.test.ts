@@ -32,7 +32,7 @@ async function lockForSuspendedProcess() {
   return { directory, path, refusal: `is in use by process ${other.pid}` };
 }
 
-describe.runIf(process.platform !== 'win32')('without /proc', () => {
+describe('without /proc', () => {
   it('a suspended broker keeps its directory lock', async () => {
     const { directory, refusal } = await lockForSuspendedProcess();
     await expect(lockDirectories([directory])).rejects.toThrow(refusal);

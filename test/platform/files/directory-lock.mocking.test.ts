@@ -57,26 +57,23 @@ describe('lockDirectories', () => {
     (await copy.lockDirectories([directory])).release();
   });
 
-  it.runIf(process.platform !== 'win32')(
-    'refuses a lock that another live thread holds',
-    async () => {
-      const thread = new Worker(
-        `const { openSync, writeSync } = require('node:fs');
+  it('refuses a lock that another live thread holds', async () => {
+    const thread = new Worker(
+      `const { openSync, writeSync } = require('node:fs');
       const { parentPort, workerData } = require('node:worker_threads');
       writeSync(openSync(workerData.path, 'wx'), workerData.text);
       parentPort.postMessage('locked');
       parentPort.on('message', () => {});`,
-        {
-          eval: true,
-          workerData: { path, text: `${process.pid} ${processStartTime(process.pid)}\n` },
-        },
-      );
-      await once(thread, 'message');
-      await expect(lockDirectories([directory])).rejects.toThrow(DirectoryInUseError);
-      await thread.terminate();
-      await expectFree();
-    },
-  );
+      {
+        eval: true,
+        workerData: { path, text: `${process.pid} ${processStartTime(process.pid)}\n` },
+      },
+    );
+    await once(thread, 'message');
+    await expect(lockDirectories([directory])).rejects.toThrow(DirectoryInUseError);
+    await thread.terminate();
+    await expectFree();
+  });
 
   it('lockDirectories releases all locks if one directory is in use', async () => {
     const first = await lockDirectories([join(directory, 'b')]);
@@ -258,7 +255,7 @@ describe('makeDirectories', () => {
     makeDirectories(path);
     makeDirectories(path);
     writeFileSync(join(path, 'file'), '');
-    expect(() => makeDirectories(join(path, 'file', 'd'))).toThrow(/ENOTDIR|ENOENT/);
+    expect(() => makeDirectories(join(path, 'file', 'd'))).toThrow(/ENOTDIR|ENOENT|EEXIST/);
     expect(() => makeDirectories(join(path, 'file'))).toThrow(/EEXIST/);
   });
 

@@ -18,7 +18,7 @@ async function acceptOne(): Promise<{ accepted: Socket; client: Socket; close: (
 
 describe('receiveDirectly', () => {
   // The fallback works too, only slower, so only this test would detect that Node has renamed its private fields.
-  it.runIf(process.platform !== 'win32')('works with this Node version', async () => {
+  it('works with this Node version', async () => {
     const { accepted, client, close } = await acceptOne();
     const target = Buffer.alloc(10);
     let received = 0;

@@ -158,13 +158,11 @@ describe('a confined worker', () => {
     );
   });
 
-  if (process.platform !== 'win32') {
-    it('resolves a link before the .. that follows it', async () => {
-      expect(await errorsOf(sink(at('open/link/../new')))).toContain(
-        'The path in the setting "file" is not allowed',
-      );
-    });
-  }
+  it('resolves a link before the .. that follows it', async () => {
+    expect(await errorsOf(sink(at('open/link/../new')))).toContain(
+      'The path in the setting "file" is not allowed',
+    );
+  });
 
   it("accepts allowed paths, and those in a provider's allowed.paths", async () => {
     const configs = [
