@@ -1,6 +1,6 @@
 // A client program that runs commands concurrently. A command is a line of URL-encoded words: a number, a name and
 // arguments. Its response is `reply NUMBER ok|failed TEXT`.
-import { Program } from './program.js';
+import { Program } from '../../support/process/program.js';
 
 /** Longer than any timeout of the tools' clients. The longest is `delivery.timeout.ms`, two minutes. */
 const REPLY_TIMEOUT_MS = 150_000;

@@ -22,10 +22,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { CURRENT_KAFKA } from '../../support/kafka-releases.js';
+import { startTarget } from '../../support/process/target.js';
 import { run } from '../../support/run.js';
 import { parseOptions, runSuite, selectByName } from '../../support/suite.js';
 import { suites } from './suites.js';
-import { startTarget } from './target.js';
 
 const SUITE_TIMEOUT_MS = 480_000;
 

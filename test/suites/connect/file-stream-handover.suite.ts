@@ -2,10 +2,9 @@
  * A Java worker of Apache Kafka and an Odradek worker take over from each other on the same internal topics: configs,
  * target states, source offsets, sink offsets and the fencing records of exactly-once sources.
  */
-import { spawnSync } from 'node:child_process';
-import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+
+import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { startTestBroker } from '../../../src/testing/index.ts';
 import {
@@ -15,25 +14,19 @@ import {
   startWorker,
 } from '../../connect/worker/herder/test-worker.ts';
 import { freePort } from '../../support/free-port.js';
+import { kafkaJars, kafkaJava } from '../../support/kafka/java.js';
 import { CONNECT_KAFKA } from '../../support/kafka-releases.js';
+import { writeProperties } from '../../support/properties.js';
 import { findProgram } from '../../support/run.js';
 import { installFromDebian } from './servers/install.js';
 import { ServerProcess } from './servers/server-process.ts';
 
-const JAVA_FOLDER = fileURLToPath(new URL('../../support/kafka/', import.meta.url));
 const PACKAGE = 'org.apache.kafka.connect.';
 const STRING = { 'value.converter': `${PACKAGE}storage.StringConverter` };
 
-let classPath: string;
-
 beforeAll(() => {
   if (findProgram('mvn') === undefined) installFromDebian('default-jdk-headless', 'maven');
-  const { status, stdout, stderr } = spawnSync('bash', [join(JAVA_FOLDER, 'kafka.sh'), 'jars'], {
-    env: { ...process.env, KAFKA_VERSION: CONNECT_KAFKA },
-    encoding: 'utf8',
-  });
-  if (status !== 0) throw new Error(`cannot download Apache Kafka's jars: ${stderr}`);
-  classPath = stdout.trim();
+  kafkaJars(CONNECT_KAFKA);
 });
 
 it('hands connectors from Odradek to Java and back, without losing or repeating a line', async () => {
@@ -121,22 +114,11 @@ async function startJava(server: ServerProcess, bootstrapServers: string): Promi
     'session.timeout.ms': 60_000,
     'task.shutdown.graceful.timeout.ms': 60_000,
   };
-  const file = join(server.directory, 'worker.properties');
-  writeFileSync(
-    file,
-    Object.entries(properties)
-      .map(([name, value]) => `${name}=${value}\n`)
-      .join(''),
-  );
-  const jvm = [
-    '-Xmx256m',
-    '-XX:+UseSerialGC',
-    '-XX:TieredStopAtLevel=1',
-    `-Dlog4j2.configurationFile=${JAVA_FOLDER}log4j2.yaml`,
-  ];
+  const file = writeProperties(join(server.directory, 'worker.properties'), properties);
+  const [command, args] = kafkaJava(CONNECT_KAFKA)(`${PACKAGE}cli.ConnectDistributed`, file);
   await server.start({
-    command: 'java',
-    args: [...jvm, '-cp', classPath, `${PACKAGE}cli.ConnectDistributed`, file],
+    command,
+    args,
     probe: async () => expect((await worker.send('GET', '/health')).status).toBe(200),
     stopSignal: 'SIGTERM',
   });

@@ -1,4 +1,5 @@
 /** `odradek mirror` between Odradek and Apache Kafka, in both directions at once while it is killed, and `--verify`. */
+
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
@@ -11,13 +12,13 @@ import { createMissingTopic } from '../../../src/client/topic-setup.ts';
 import { startTestBroker } from '../../../src/testing/index.ts';
 import { killAll, Program } from '../../cli/program-process.ts';
 import { POLL_OPTIONS } from '../../connect/worker/herder/test-worker.ts';
-import { freePort } from '../../support/free-port.js';
+import { kafkaJars } from '../../support/kafka/java.js';
 import { CONNECT_KAFKA } from '../../support/kafka-releases.js';
-import { root, run } from '../../support/run.js';
+import { startTarget } from '../../support/process/target.js';
+import { writeProperties } from '../../support/properties.js';
+import { run, temporaryDirectory } from '../../support/run.js';
 import { cacheDirectory } from './servers/install.js';
-import { ServerProcess } from './servers/server-process.ts';
 
-const KAFKA = join(root, 'test/support/kafka/kafka.sh');
 const RECORDS_PER_ROUND = 1000;
 const ROUNDS = 3;
 const POLL = { timeout: 2 * POLL_OPTIONS.timeout, interval: 250 };
@@ -30,39 +31,11 @@ function clusterOf(alias: string, bootstrapServers: string): Cluster {
   return { alias, bootstrapServers, client };
 }
 
-function writeProperties(
-  file: string,
-  properties: Record<string, string | number | boolean>,
-): string {
-  writeFileSync(
-    file,
-    Object.entries(properties)
-      .map(([name, value]) => `${name}=${value}\n`)
-      .join(''),
-  );
-  return file;
-}
-
-async function startKafka(server: ServerProcess): Promise<Cluster> {
-  const [address, controller] = [`127.0.0.1:${await freePort()}`, `127.0.0.1:${await freePort()}`];
-  const file = writeProperties(join(server.directory, 'server.properties'), {
-    'process.roles': 'broker,controller',
-    'node.id': 1,
-    listeners: `PLAINTEXT://${address},CONTROLLER://${controller}`,
-    'controller.listener.names': 'CONTROLLER',
-    'controller.quorum.bootstrap.servers': controller,
-    'log.dirs': join(server.directory, 'data'),
-    'offsets.topic.replication.factor': 1,
-    'offsets.topic.num.partitions': 1,
-    'group.initial.rebalance.delay.ms': 0,
-  });
-  const cluster = clusterOf('kafka', address);
-  await server.start({
-    command: 'bash',
-    args: [KAFKA, 'server', file],
-    probe: () => cluster.client.fetchNodeIds(),
-  });
-  return cluster;
+async function startKafka(directory: string): Promise<Cluster> {
+  const configs = { 'num.partitions': 1, 'offsets.topic.num.partitions': 1 };
+  const node = await startTarget('kafka', join(directory, 'data'), { configs });
+  onTestFinished(() => node.kill());
+  return clusterOf('kafka', node.bootstrap);
 }
 
 async function produce({ client }: Cluster, round: number): Promise<void> {
@@ -102,8 +75,7 @@ async function translateInJava(target: Cluster, source: Cluster): Promise<string
   const jars = join(cacheDirectory, 'mirror-client');
   const artifact = `-Dartifact=org.apache.kafka:connect-mirror-client:${CONNECT_KAFKA}`;
   await run('mvn', ['-B', '-q', 'dependency:copy', artifact, `-DoutputDirectory=${jars}`]);
-  const libraries = await run('bash', [KAFKA, 'jars'], { env: { KAFKA_VERSION: CONNECT_KAFKA } });
-  const classPath = [join(jars, '*'), libraries.trim()].join(delimiter);
+  const classPath = [join(jars, '*'), kafkaJars(CONNECT_KAFKA)].join(delimiter);
   const program = join(import.meta.dirname, 'mirror/TranslateOffsets.java');
   return run('java', [
     '-XX:TieredStopAtLevel=1',
@@ -141,23 +113,19 @@ async function startMirror(file: string): Promise<Program> {
 }
 
 it('copies every record through kills, and a group resumes at the translated offset', async () => {
-  const server = new ServerProcess('mirror');
+  const directory = temporaryDirectory('mirror');
   const broker = await startTestBroker();
-  onTestFinished(() =>
-    killAll()
-      .then(() => server.close())
-      .then(() => broker.stop()),
-  );
+  onTestFinished(() => killAll().then(() => broker.stop()));
   const [odradek, kafka] = [
     clusterOf('odradek', broker.bootstrapServers),
-    await startKafka(server),
+    await startKafka(directory),
   ];
   const flows = [
     [odradek, kafka],
     [kafka, odradek],
   ] as const;
   const file = writeProperties(
-    join(server.directory, 'mm2.properties'),
+    join(directory, 'mm2.properties'),
     mirrorProperties([odradek, kafka]),
   );
   for (const [source] of flows) {
@@ -233,18 +201,14 @@ async function produceMillion(
 }
 
 it('--verify finds one changed, missing or duplicated record among a million, in bounded memory', async () => {
-  const server = new ServerProcess('verify');
+  const directory = temporaryDirectory('verify');
   const broker = await startTestBroker();
-  onTestFinished(() =>
-    killAll()
-      .then(() => server.close())
-      .then(() => broker.stop()),
-  );
+  onTestFinished(() => killAll().then(() => broker.stop()));
   const [odradek, kafka] = [
     clusterOf('odradek', broker.bootstrapServers),
-    await startKafka(server),
+    await startKafka(directory),
   ];
-  const [probe, peakFile] = [join(server.directory, 'peak.cjs'), join(server.directory, 'peak')];
+  const [probe, peakFile] = [join(directory, 'peak.cjs'), join(directory, 'peak')];
   // `maxRSS` would include the size of this process, which a child inherits at its fork.
   const peak =
     "/VmHWM:\\s*(\\d+)/.exec(require('node:fs').readFileSync('/proc/self/status', 'utf8'))[1]";

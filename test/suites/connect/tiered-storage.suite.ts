@@ -15,9 +15,10 @@ import {
   valuesOf,
 } from '../../simulator/topics.ts';
 import { createTopicOverTcp } from '../../support/create-topic.ts';
+import type { Node as Server } from '../../support/process/node.js';
+import { startTarget } from '../../support/process/target.js';
 import { TcpClient } from '../../support/tcp-client.ts';
 import { until } from '../../support/until.js';
-import { type Server, startTarget } from '../clients/target.js';
 import { BUCKET, type FileServer, S3_KEYS, startSeaweedfs } from './servers/storage-servers.ts';
 
 /** A segment has 11 records, and is uploaded in two parts. */

@@ -1,90 +1,38 @@
-/** Starts Apache Kafka with SASL and ACLs, and its Connect worker, from the jars of the clients suite. */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+/** Starts Apache Kafka with SASL and ACLs, and its Connect worker. */
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import type { Running } from '../../console/troubled-clients.ts';
-import { accepts } from '../../support/accepts.js';
 import { freePort } from '../../support/free-port.js';
+import { kafkaJava } from '../../support/kafka/java.js';
 import { CONNECT_KAFKA } from '../../support/kafka-releases.js';
-import { until } from '../../support/until.js';
+import { Child } from '../../support/process/child.js';
+import { Node, portsOf } from '../../support/process/node.js';
+import { writeProperties } from '../../support/properties.js';
 
-const KAFKA_SH = fileURLToPath(new URL('../../support/kafka/kafka.sh', import.meta.url));
 const PLAIN = 'org.apache.kafka.common.security.plain.PlainLoginModule required';
 const AS_ROOT = 'username="root" password="secret"';
-const START_TIMEOUT_MS = 300_000;
-
-async function startJava(
-  args: readonly string[],
-  file: string,
-  properties: object,
-  isReady: () => Promise<boolean>,
-): Promise<Running> {
-  writeFileSync(
-    file,
-    Object.entries(properties)
-      .map(([name, value]) => `${name}=${value}\n`)
-      .join(''),
-  );
-  const env = { ...process.env, JIT_LEVEL: '1', KAFKA_VERSION: CONNECT_KAFKA };
-  // The script runs Java as its child, so the whole process group is killed.
-  const child = spawn('bash', [KAFKA_SH, ...args, file], {
-    env,
-    detached: true,
-    stdio: ['ignore', 'ignore', 'pipe'],
-  });
-  let log = '';
-  child.stderr.on('data', (chunk) => {
-    log = (log + chunk).slice(-5000);
-  });
-  const closed = once(child, 'close');
-  const stop = async (): Promise<void> => {
-    if (child.exitCode === null && child.signalCode === null) process.kill(-child.pid!, 'SIGKILL');
-    await closed;
-  };
-  const check = (): Promise<boolean> =>
-    child.exitCode === null ? isReady() : Promise.reject(new Error(log));
-  await until(() => `${args.join(' ')}: ${log}`, START_TIMEOUT_MS, check, 500).catch(
-    async (error) => {
-      await stop();
-      throw error;
-    },
-  );
-  return { stop };
-}
+const java = kafkaJava(CONNECT_KAFKA, ['-Xmx512m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1']);
 
 /** Starts a broker with the super user `root`, and `alice` and `bob` without any rights. All passwords are `secret`. */
 export async function startKafka(
   directory: string,
 ): Promise<Running & { bootstrapServers: string }> {
-  const [bootstrapServers, controller] = [
-    `127.0.0.1:${await freePort()}`,
-    `127.0.0.1:${await freePort()}`,
-  ];
-  const properties = {
-    'process.roles': 'broker,controller',
-    'node.id': 1,
-    listeners: `SASL_PLAINTEXT://${bootstrapServers},CONTROLLER://${controller}`,
+  const ports = await portsOf(directory);
+  const configs = {
+    listeners: `SASL_PLAINTEXT://127.0.0.1:${ports.broker},CONTROLLER://127.0.0.1:${ports.controller}`,
     'listener.security.protocol.map': 'SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
     'inter.broker.listener.name': 'SASL_PLAINTEXT',
-    'controller.listener.names': 'CONTROLLER',
-    'controller.quorum.bootstrap.servers': controller,
     'sasl.enabled.mechanisms': 'PLAIN',
     'sasl.mechanism.inter.broker.protocol': 'PLAIN',
     'listener.name.sasl_plaintext.plain.sasl.jaas.config': `${PLAIN} ${AS_ROOT} user_root="secret" user_alice="secret" user_bob="secret";`,
     'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
     'super.users': 'User:root;User:ANONYMOUS',
-    'log.dirs': join(directory, 'data'),
     'offsets.topic.num.partitions': 1,
-    'offsets.topic.replication.factor': 1,
     'group.initial.rebalance.delay.ms': 0,
   };
-  const file = join(directory, 'server.properties');
-  return {
-    bootstrapServers,
-    ...(await startJava(['server'], file, properties, () => accepts(bootstrapServers))),
-  };
+  const node = new Node('kafka', join(directory, 'data'), ports, { configs, java });
+  await node.format('--standalone');
+  await node.start().serving();
+  return { bootstrapServers: node.bootstrap, stop: () => node.kill() };
 }
 
 /** Starts a distributed worker that connects as `root`. Its REST API has no authentication. */
@@ -117,9 +65,8 @@ export async function startJavaWorker(
       ({ ok }) => ok,
       () => false,
     );
-  const main = ['tool', 'org.apache.kafka.connect.cli.ConnectDistributed'];
-  return {
-    url,
-    ...(await startJava(main, join(directory, 'worker.properties'), properties, isReady)),
-  };
+  const file = writeProperties(join(directory, 'worker.properties'), properties);
+  const worker = new Child(...java('org.apache.kafka.connect.cli.ConnectDistributed', file));
+  await worker.until('the worker', isReady);
+  return { url, stop: async () => void (await worker.kill()) };
 }

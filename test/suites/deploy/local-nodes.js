@@ -1,13 +1,12 @@
 // Runs the nodes of a deployment as processes of this machine. It stands in for the network and the file system of each
 // node: every address becomes a free port of 127.0.0.1, and every path moves into the node's temporary directory.
+
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { freePort } from '../../support/free-port.js';
+import { Child } from '../../support/process/child.js';
 import { root, run, temporaryDirectory } from '../../support/run.js';
-import { until } from '../../support/until.js';
 
 const PORTS = [9092, 9093, 9094, 9644];
 const OWN_HOSTS = ['', '0.0.0.0', '127.0.0.1'];
@@ -41,7 +40,6 @@ export async function withNodes(descriptions, use, prepare = () => {}) {
 class LocalNode {
   ports = new Map();
   directory = temporaryDirectory('node');
-  output = '';
 
   constructor(description) {
     this.description = description;
@@ -99,45 +97,27 @@ class LocalNode {
 
   launch() {
     const [command, ...args] = this.command;
-    const child = spawn(command, args, { env: this.env, stdio: ['ignore', 'pipe', 'pipe'] });
-    for (const stream of [child.stdout, child.stderr]) {
-      stream.on('data', (text) => {
-        this.output += text;
-      });
-    }
-    this.child = child;
-    this.exited = once(child, 'close');
+    this.process = new Child(command, args, { env: this.env, stdio: ['ignore', 'pipe', 'pipe'] });
   }
 
   /** Resolves when the deployment would regard the node as started. */
   async start() {
     this.launch();
-    const { child } = this;
-    const env = { MAINPID: String(child.pid) };
+    const env = { MAINPID: String(this.process.pid) };
     const isStarted = () =>
       run(this.isStarted[0], this.isStarted.slice(1), { env, timeoutMs: 5000 }).then(
         () => true,
         () => false,
       );
-    await until(
-      () => `the node to start:\n${this.output}`,
-      TIMEOUT_MS,
-      () => {
-        assert.equal(child.exitCode, null, this.output);
-        return isStarted();
-      },
-      100,
-    );
+    await this.process.until('the node to start', isStarted, TIMEOUT_MS, 100);
   }
 
   async stop() {
-    this.child.kill('SIGTERM');
-    assert.deepEqual(await this.exited, [0, null], this.output);
+    assert.equal(await this.process.stop(), 0, this.process.output);
   }
 
   async kill() {
-    this.child?.kill('SIGKILL');
-    await this.exited;
+    await this.process?.kill();
   }
 
   async remove() {

@@ -127,10 +127,8 @@ function untilHealthy({ adminAddress }) {
 }
 
 function launchUntilWaiting(node) {
-  node.output = '';
   node.launch();
-  const isWaiting = () => node.output.includes('waiting for the metadata quorum');
-  return until(() => `the node to wait:\n${node.output}`, TIMEOUT_MS, isWaiting);
+  return node.process.printed(/waiting for the metadata quorum/, TIMEOUT_MS);
 }
 
 async function replaceDisk(nodes, subdirectory) {
@@ -188,11 +186,12 @@ async function recoverFromRollback(nodes) {
 /** Starts the third node beside two that run in another history, and recovers the cluster from it. */
 async function returnToSurvivor(nodes, { directories = [''] }) {
   const [lost, survivor] = [nodes.slice(0, 2), nodes[2]];
-  await assert.rejects(survivor.start(), /another metadata history/);
-  assert.deepEqual(await survivor.exited, [1, null]);
+  await assert.rejects(survivor.start());
+  assert.match(survivor.process.output, /another metadata history/);
+  assert.equal(await survivor.process.ended, 1);
 
   await Promise.all(lost.map((node) => node.stop()));
-  const VOTERS = /--initial-controllers ([^`]+)/.exec(survivor.output)?.[1] ?? '';
+  const VOTERS = /--initial-controllers ([^`]+)/.exec(survivor.process.output)?.[1] ?? '';
   for (const node of lost) {
     for (const name of directories) {
       const paths = { DATA: join(node.volume, name), ASIDE: join(node.directory, `aside${name}`) };

@@ -1,15 +1,14 @@
 // Rehearses a release: the publish script uploads the release files to registries on 127.0.0.1. Each case then installs
 // Odradek by name, outside the checkout, and runs the first test of the manual.
+
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { pathToFileURL } from 'node:url';
 import { version } from '../../../config/release/files.js';
 import { hostPlatform } from '../../../config/release/platforms.js';
 import { pathWithNpm } from '../../support/kept-packages.js';
+import { Child } from '../../support/process/child.js';
 import { root, temporaryDirectory } from '../../support/run.js';
 import { samplesOf } from '../sdk/workspace.js';
 import { copyOf, edit, releaseFiles, run } from './project.js';
@@ -74,23 +73,21 @@ function rehearseNpm() {
 
 async function startWithNpx({ cwd, env }) {
   const inherited = Object.entries(process.env).filter(([name]) => !name.startsWith('npm_'));
-  const child = spawn('npx', ['odradek', 'start', '--port=0', '--with-stdin'], {
+  const child = new Child('npx', ['odradek', 'start', '--port=0', '--with-stdin'], {
     cwd,
     env: { ...Object.fromEntries(inherited), ...env },
     stdio: ['pipe', 'pipe', 'inherit'],
   });
-  const exited = once(child, 'exit');
   try {
-    const [line] = await Promise.race([once(createInterface(child.stdout), 'line'), exited]);
-    assert.match(String(line), /^odradek: serving on /);
-    const [, servers] = /serving on (\S+)/.exec(line);
+    const [servers] = await child.serving();
+    assert.match(child.output, /^odradek: serving on /);
     const odradek = (...args) => run('npx', ['odradek', ...args, '-b', servers], { cwd, env });
     await odradek('produce', 'orders', '-z', 'lz4', 'one pizza');
     assert.match(await odradek('consume', 'orders', '--from-beginning', '--exit'), /^one pizza$/m);
   } finally {
-    child.stdin.end();
+    child.child.stdin.end();
   }
-  assert.deepEqual(await exited, [0, null]);
+  assert.equal(await child.ended, 0);
 }
 
 async function rehearsePip() {

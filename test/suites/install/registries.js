@@ -1,7 +1,7 @@
 // Registries on 127.0.0.1 for the publishing rehearsal, and the environment that confines a publish command to them.
 // Each registry requires credentials for an upload, as the real one does.
+
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
 import { createHash, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
@@ -10,8 +10,8 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { freePort } from '../../support/free-port.js';
 import { keptPackages } from '../../support/kept-packages.js';
+import { Child } from '../../support/process/child.js';
 import { root, temporaryDirectory } from '../../support/run.js';
-import { until } from '../../support/until.js';
 import { releaseFiles, run } from './project.js';
 
 export const USER = 'owner';
@@ -168,16 +168,12 @@ async function withHttpServer(server, use) {
 async function withProgram(command, argsOf, use) {
   const port = await freePort();
   const url = `http://127.0.0.1:${port}`;
-  const child = spawn(command, argsOf(port), { stdio: ['ignore', 'ignore', 'inherit'] });
-  const exited = once(child, 'exit');
+  const child = new Child(command, argsOf(port), { stdio: ['ignore', 'ignore', 'inherit'] });
   try {
-    await until(`${command} to listen`, START_TIMEOUT_MS, () => {
-      assert.equal(child.exitCode, null, `${command} has exited`);
-      return fetch(url, { method: 'HEAD' }).catch(() => false);
-    });
+    const responds = () => fetch(url, { method: 'HEAD' }).catch(() => false);
+    await child.until(url, responds, START_TIMEOUT_MS);
     return await use(url);
   } finally {
-    child.kill();
-    await exited;
+    await child.stop();
   }
 }

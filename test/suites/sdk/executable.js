@@ -1,6 +1,6 @@
 // The release directory and the single executable.
+
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import {
   mkdirSync,
@@ -17,6 +17,7 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import kafkajs from 'kafkajs';
 import { root } from '../../../config/release/files.js';
+import { addressesIn, Child, SERVING } from '../../support/process/child.js';
 import { temporaryDirectory } from '../../support/run.js';
 import { checkSeededStack, connectorCommand, writeStack } from '../../support/seeded-stack.js';
 import { checkRun } from './workspace.js';
@@ -114,7 +115,7 @@ export const executableCases = {
         storage: `--data-dir=${data}`,
         env: { ...workspace.env, KAFKA_NUM_PARTITIONS: String(partitions) },
       };
-      await withBroker(limited, [], /serving on (\S+)/, async (servers, pid) => {
+      await withBroker(limited, [], SERVING, async (servers, pid) => {
         await workspace.run(workspace.executable, ['produce', 'first', 'value', '-b', servers]);
         if (process.platform !== 'linux') return;
         const files = readdirSync(`/proc/${pid}/fd`).map((fd) => findLink(`/proc/${pid}/fd/${fd}`));
@@ -134,7 +135,7 @@ export const executableCases = {
   },
 
   'a cluster of child processes serves each codec'(workspace) {
-    return withBroker(workspace, ['--brokers', '3'], /serving on (\S+)/, async (servers) => {
+    return withBroker(workspace, ['--brokers', '3'], SERVING, async (servers) => {
       const odradek = (...args) => workspace.run(workspace.executable, [...args, '-b', servers]);
       const codecs = ['gzip', 'snappy', 'lz4', 'zstd'];
       for (const codec of codecs) await odradek('produce', 'codecs', '-z', codec, codec);
@@ -150,7 +151,7 @@ export const executableCases = {
     CompressionCodecs[CompressionTypes.ZSTD] = () => ({
       compress: ({ buffer }) => Buffer.from([...buffer].flatMap(frameOf)),
     });
-    return withBroker(workspace, [], /serving on (\S+)/, async (servers) => {
+    return withBroker(workspace, [], SERVING, async (servers) => {
       const odradek = (...args) => workspace.run(workspace.executable, [...args, '-b', servers]);
       await odradek('topics', 'create', 'frames');
       const kafka = new Kafka({ brokers: [servers], logLevel: logLevel.NOTHING });
@@ -190,16 +191,14 @@ export const executableCases = {
     const env = { TMPDIR: temporaryDirectory('t') };
     const odradek = (args, exitCode) =>
       workspace.run(workspace.executable, args, { env, exitCode });
-    const [, servers] = /serving on (\S+)/.exec(
-      await odradek(['start', '--detach', '--memory', '--port=0']),
-    );
+    const [servers] = addressesIn(await odradek(['start', '--detach', '--memory', '--port=0']));
     const status = await odradek(['status']).finally(() => odradek(['stop']));
     assert.ok(status.includes(servers), status);
     await odradek(['status'], 1);
   },
 
   'an optional library is found in the working directory'(workspace) {
-    return withBroker(workspace, [], /serving on (\S+)/, async (servers) => {
+    return withBroker(workspace, [], SERVING, async (servers) => {
       const cwd = temporaryDirectory('project');
       const args = ['sql', '--csv', 'select 6 * 7 as answer', '-b', servers];
       const missing = await workspace.run(workspace.executable, args, { cwd, exitCode: 1 });
@@ -280,23 +279,15 @@ function findLink(path) {
 async function withBroker(setting, options, pattern, use) {
   const { executable, directory, env, prefix = [], storage = '--memory' } = setting;
   const args = ['start', '--port=0', storage, '--with-parent', '--log-level=error', ...options];
-  const child = spawn(executable, [...prefix, ...args], {
+  const child = new Child(executable, [...prefix, ...args], {
     cwd: directory,
     env,
     stdio: ['ignore', 'pipe', 'inherit'],
   });
-  await once(child, 'spawn');
-  const exited = once(child, 'exit');
   try {
-    let output = '';
-    for await (const chunk of child.stdout.iterator({ destroyOnReturn: false })) {
-      output += chunk;
-      if (pattern.test(output)) break;
-    }
-    assert.match(output, pattern);
-    await use(pattern.exec(output)[1], child.pid);
+    await use((await child.printed(pattern))[1], child.pid);
   } finally {
-    child.kill();
+    child.signal('SIGTERM');
   }
-  assert.deepEqual(await exited, [0, null]);
+  assert.equal(await child.ended, 0);
 }

@@ -1,69 +1,36 @@
 // A cluster of Odradek or Apache Kafka whose nodes are processes that can be killed and frozen.
-import { execFile } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { Admin } from '../../../dist/client/admin/admin.js';
 import { Client } from '../../../dist/client/client.js';
 import { Consumer } from '../../../dist/client/consumer/consumer.js';
 import { checkResponse } from '../../../dist/client/kafka-error.js';
 import { Producer } from '../../../dist/client/producer/producer.js';
 import { withRetries } from '../../../dist/client/retries.js';
-import { freePort } from '../../support/free-port.js';
+import { Cluster as Nodes } from '../../support/process/cluster.js';
 import { until, untilSucceeds } from '../../support/until.js';
-import { Program } from '../clients/program.js';
-import { launcher } from '../clients/target.js';
 
-export const kafkaScript = join(import.meta.dirname, '../../support/kafka/kafka.sh');
-export const run = promisify(execFile);
 export const TIMEOUT_MS = 20 * 60_000;
-
-const CLUSTER_ID = 'streamstestsstreamstsg';
 
 export class Cluster {
   /** `target` is 'odradek' or 'kafka'. */
   static async start(target, directory, size) {
-    const nodes = [];
-    for (let id = 1; id <= size; id++) {
-      nodes.push({
-        id,
-        port: await freePort(),
-        controllerPort: await freePort(),
-        file: join(directory, `${id}.properties`),
-      });
-    }
-    const cluster = new Cluster(target, nodes);
-    for (const node of nodes) {
-      writeFileSync(node.file, propertiesOf(node, nodes, directory));
-      const format = ['format', '-t', CLUSTER_ID, '-c', node.file];
-      if (target === 'kafka')
-        await run('bash', [kafkaScript, 'tool', 'kafka.tools.StorageTool', ...format]);
-      else await run(process.execPath, [launcher, ...format]);
-      cluster.startNode(node);
-    }
+    const nodes = await Nodes.combined(target, directory, size, () => configsOf(size));
+    await nodes.formatAll();
+    nodes.startAll();
+    const cluster = new Cluster(nodes);
     await cluster.untilComplete();
     return cluster;
   }
 
-  constructor(target, nodes) {
-    this.target = target;
-    this.nodes = nodes;
-    this.bootstrapServers = nodes.map(({ port }) => `127.0.0.1:${port}`).join(',');
-    this.client = new Client({ bootstrapServers: this.bootstrapServers });
-  }
-
-  startNode(node) {
-    const command =
-      this.target === 'kafka'
-        ? ['bash', [kafkaScript, 'server', node.file]]
-        : [process.execPath, [launcher, 'start', '--config', node.file]];
-    node.program = new Program(`broker ${node.id}`, command, {}, () => false);
+  constructor({ all, bootstrap }) {
+    this.nodes = all;
+    this.bootstrapServers = bootstrap;
+    this.client = new Client({ bootstrapServers: bootstrap });
   }
 
   /** Waits until every broker is up and every replica is in the ISR. */
   untilComplete() {
     return until('all brokers to be in sync', TIMEOUT_MS, async () => {
-      for (const { program } of this.nodes) program.assertAlive();
+      for (const node of this.nodes) node.process.assertAlive();
       const metadata = await this.client.fetchMetadata(null).catch(() => null);
       const partitions = metadata?.topics.flatMap((topic) => topic.partitions) ?? [];
       return (
@@ -75,21 +42,12 @@ export class Cluster {
 
   async stop() {
     await this.client.close();
-    await Promise.all(this.nodes.map(({ program }) => program.kill()));
+    await Promise.all(this.nodes.map((node) => node.kill()));
   }
 }
 
-function propertiesOf({ id, port, controllerPort }, nodes, directory) {
-  const replicas = nodes.length;
-  return Object.entries({
-    'process.roles': 'broker,controller',
-    'node.id': id,
-    listeners: `PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${controllerPort}`,
-    'controller.listener.names': 'CONTROLLER',
-    'controller.quorum.voters': nodes
-      .map((it) => `${it.id}@127.0.0.1:${it.controllerPort}`)
-      .join(','),
-    'log.dirs': join(directory, `data-${id}`),
+function configsOf(replicas) {
+  return {
     'default.replication.factor': replicas,
     'min.insync.replicas': Math.min(2, replicas),
     'offsets.topic.num.partitions': 3,
@@ -105,9 +63,7 @@ function propertiesOf({ id, port, controllerPort }, nodes, directory) {
     'group.streams.session.timeout.ms': 6000,
     'group.streams.min.heartbeat.interval.ms': 500,
     'group.streams.heartbeat.interval.ms': 500,
-  })
-    .map(([name, value]) => `${name}=${value}\n`)
-    .join('');
+  };
 }
 
 export async function createTopics(client, names, partitions) {

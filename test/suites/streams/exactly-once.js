@@ -3,8 +3,8 @@
 import { deepStrictEqual, strictEqual } from 'node:assert';
 import { join } from 'node:path';
 import { Prng } from '../../../dist/base/prng.js';
+import { Program } from '../../support/process/program.js';
 import { until } from '../../support/until.js';
-import { Program } from '../clients/program.js';
 import { createTopics, follow, produce, TIMEOUT_MS } from './cluster.js';
 
 const PARTITIONS = 4;
@@ -53,7 +53,7 @@ class Run {
       this.protocol,
       ...stateDir,
     ];
-    return new Program(`instance ${at}`, [process.execPath, args], {}, () => false);
+    return new Program(`instance ${at}`, [process.execPath, args]);
   }
 
   take({ topic, key, value }) {
@@ -77,13 +77,13 @@ class Run {
   async disturb(fault) {
     const at = this.prng.below(3);
     const node = this.cluster.nodes[at];
-    const program = fault.endsWith('instance') ? this.instances[at] : node.program;
+    const program = fault.endsWith('instance') ? this.instances[at] : node;
     if (fault.startsWith('freeze')) {
-      program.child.kill('SIGSTOP');
-      return () => program.child.kill('SIGCONT');
+      program.signal('SIGSTOP');
+      return () => program.signal('SIGCONT');
     }
     await program.kill();
-    if (fault.endsWith('broker')) return () => this.cluster.startNode(node);
+    if (fault.endsWith('broker')) return () => node.start();
     return () => this.instances.splice(at, 1, this.startInstance(at));
   }
 }

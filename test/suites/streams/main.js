@@ -5,10 +5,12 @@
 //   --target odradek|kafka       the brokers
 //   --protocol classic|streams   the group protocol
 //   --seed N                     the seed of the input and the faults
+
 import { rmSync } from 'node:fs';
-import { run, temporaryDirectory } from '../../support/run.js';
+import { kafkaJars } from '../../support/kafka/java.js';
+import { temporaryDirectory } from '../../support/run.js';
 import { parseOptions, runSuite, selectByPattern } from '../../support/suite.js';
-import { Cluster, kafkaScript } from './cluster.js';
+import { Cluster } from './cluster.js';
 import { checkExactlyOnce } from './exactly-once.js';
 import { checkMove } from './move.js';
 
@@ -72,13 +74,10 @@ async function runScenario({ name, brokers, check, faults, target, protocol, cou
   }
 }
 
-// On exit, the brokers and instances are killed too.
-for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1));
-
 const cases = scenarios.map((each) => ({
   ...each,
   run: () => runScenario({ ...defaults, ...each }),
 }));
-const prepare = () => run('bash', [kafkaScript, 'jars']);
+const prepare = () => kafkaJars();
 await runSuite({ cases: selectByPattern(cases, { ...options, all: isFull }), prepare }, options);
 process.exit();

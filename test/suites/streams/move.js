@@ -1,11 +1,13 @@
 // A windowed count runs in Java, then in TypeScript with each group protocol, then in Java again. Each adds to the same
 // windows.
+
 import { deepStrictEqual } from 'node:assert';
 import { join } from 'node:path';
 import { streams, text, topic, tumbling } from 'odradek/streams';
+import { kafkaJava } from '../../support/kafka/java.js';
+import { Program } from '../../support/process/program.js';
 import { until } from '../../support/until.js';
-import { Program } from '../clients/program.js';
-import { createTopics, follow, kafkaScript, produce, TIMEOUT_MS } from './cluster.js';
+import { createTopics, follow, produce, TIMEOUT_MS } from './cluster.js';
 
 const PARTITIONS = 2;
 const CLICKS_PER_ROUND = 3000;
@@ -31,15 +33,8 @@ function startTypeScript(bootstrapServers, groupProtocol) {
 }
 
 function startJava(bootstrapServers, stateDir) {
-  const args = [
-    kafkaScript,
-    'tool',
-    join(import.meta.dirname, 'WindowedCount.java'),
-    bootstrapServers,
-    stateDir,
-  ];
-  const environment = { JIT_LEVEL: '1' };
-  const program = new Program('Java', ['bash', args], environment, () => false);
+  const source = join(import.meta.dirname, 'WindowedCount.java');
+  const program = new Program('Java', kafkaJava()(source, bootstrapServers, stateDir));
   const close = () => {
     program.isExpectedToEnd = true;
     program.command('stop');

@@ -1,9 +1,11 @@
 // For each client: the cluster that its tests expect, the number of tests that pass, and the reason for each exclusion.
 // docs/reference/compatibility.md has the same counts.
+
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { Child } from '../../support/process/child.js';
 import { run, temporaryDirectory } from '../../support/run.js';
-import { startServer } from './nodes.js';
+import { watchServer } from './nodes.js';
 import { CACHE, goTests, kafkaPythonTests } from './runners.js';
 
 const TOXIPROXY = 'github.com/Shopify/toxiproxy/v2/cmd/server@v2.11.0';
@@ -24,9 +26,9 @@ async function startSaramaCluster(nodes) {
     enabled: true,
   }));
   writeFileSync(file, JSON.stringify(proxies));
-  await startServer(join(CACHE, 'server'), ['-host', '127.0.0.1', '-config', file], 8474, {
-    LOG_LEVEL: 'fatal',
-  });
+  const args = ['-host', '127.0.0.1', '-config', file];
+  const env = { ...process.env, LOG_LEVEL: 'fatal' };
+  await watchServer(new Child(join(CACHE, 'server'), args, { env }), 8474);
   const start = (id) =>
     nodes.start(19090 + id, {
       'node.id': id,

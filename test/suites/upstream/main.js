@@ -4,11 +4,12 @@
 //
 //   --target kafka   run the same tests against Apache Kafka
 //   --test PATTERN   run only the tests whose names match, even if they are excluded
+
 import { join } from 'node:path';
+import { kafkaJars } from '../../support/kafka/java.js';
 import { installDebianPackages, run, temporaryDirectory } from '../../support/run.js';
 import { addTotalsLine, parseOptions, runSuite, selectByPattern } from '../../support/suite.js';
 import { CLIENTS } from './clients.js';
-import { installKafka } from './nodes.js';
 
 /** The end of the PID namespace also ends the brokers and the proxy. */
 const NAMESPACES = ['--map-root-user', '--net', '--pid', '--fork', '--kill-child', '--mount-proc'];
@@ -33,7 +34,7 @@ async function prepare(cases) {
   await installDebianPackages('iproute2');
   for (const { install, kafkaVersion } of cases) {
     await install();
-    if (options.target === 'kafka') await installKafka(kafkaVersion);
+    if (options.target === 'kafka') kafkaJars(kafkaVersion);
   }
 }
 

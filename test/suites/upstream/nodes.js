@@ -1,25 +1,16 @@
 // Starts Odradek or Apache Kafka nodes from the same properties. They run until their PID namespace ends.
-import { mkdtempSync, writeFileSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { accepts } from '../../support/accepts.js';
+import { kafkaJava } from '../../support/kafka/java.js';
 import { CURRENT_KAFKA } from '../../support/kafka-releases.js';
-import { root, run } from '../../support/run.js';
-import { until } from '../../support/until.js';
-import { launcher, startTimeoutMs } from '../clients/target.js';
+import { Node, ONE_REPLICA, SERVER_JVM, startTimeoutMs } from '../../support/process/node.js';
 
-const KAFKA_SH = join(root, 'test/support/kafka/kafka.sh');
-const CLUSTER_ID = 'upstreamtestsupstreamg';
-const SERVER_TIMEOUT_MS = 60 * 60_000;
-
-export function installKafka(version = CURRENT_KAFKA) {
-  return run('bash', [KAFKA_SH, 'jars'], { env: { KAFKA_VERSION: version } });
-}
-
-/** Starts a server and waits for its port. If the server fails, an unhandled rejection ends the run with its output. */
-export function startServer(command, args, port, env) {
-  void run(command, args, { env, timeoutMs: SERVER_TIMEOUT_MS });
-  return until(`port ${port} to open`, startTimeoutMs, () => accepts(`127.0.0.1:${port}`));
+/** Waits for a server's port. If the server ends later, an unhandled rejection ends the run with its output. */
+export function watchServer(server, port) {
+  void server.ended.then(() => server.assertAlive());
+  return server.until(`port ${port} to open`, () => accepts(`127.0.0.1:${port}`), startTimeoutMs);
 }
 
 export class Nodes {
@@ -35,34 +26,18 @@ export class Nodes {
       'node.id': 1,
       listeners: 'PLAINTEXT://localhost:9092,CONTROLLER://localhost:9099',
       'controller.quorum.voters': '1@localhost:9099',
-      'offsets.topic.replication.factor': 1,
-      'transaction.state.log.replication.factor': 1,
-      'transaction.state.log.min.isr': 1,
-      'share.coordinator.state.topic.replication.factor': 1,
-      'share.coordinator.state.topic.min.isr': 1,
+      ...ONE_REPLICA,
     };
     return this.start(9092, { ...single, ...properties }, formatArgs);
   }
 
-  async start(port, properties, formatArgs = []) {
-    const directory = mkdtempSync(join(tmpdir(), 'node-'));
-    const file = join(directory, 'server.properties');
-    const entries = Object.entries({
-      'process.roles': 'broker,controller',
-      'controller.listener.names': 'CONTROLLER',
-      'log.dirs': join(directory, 'data'),
-      ...properties,
-    });
-    writeFileSync(file, entries.map(([key, value]) => `${key}=${value}\n`).join(''));
-    const format = ['format', '-t', CLUSTER_ID, '-c', file, ...formatArgs];
-    if (this.target === 'kafka') {
-      const env = { KAFKA_VERSION: this.kafkaVersion };
-      await run('bash', [KAFKA_SH, 'tool', 'kafka.tools.StorageTool', ...format], { env });
-      return startServer('bash', [KAFKA_SH, 'server', file], port, env);
-    }
+  /** The tests expect fixed ports, so `configs` has the listeners and the voters. */
+  async start(port, configs, formatArgs = []) {
+    const directory = join(mkdtempSync(join(tmpdir(), 'node-')), 'data');
+    const java = kafkaJava(this.kafkaVersion, SERVER_JVM);
+    const node = new Node(this.target, directory, {}, { configs, java, sharedConfigs: () => ({}) });
     const release = this.kafkaVersion.replace(/\.\d+$/, '');
-    await run(process.execPath, [launcher, ...format, '--release-version', release]);
-    const start = ['start', '--config', file, '--strict', '--kafka-version', release];
-    return startServer(process.execPath, [launcher, ...start], port);
+    await node.format(...formatArgs, ...(node.isKafka ? [] : ['--release-version', release]));
+    return watchServer(node.start('--strict', '--kafka-version', release).process, port);
   }
 }

@@ -1,12 +1,10 @@
 #!/usr/bin/env bash
-# Runs Apache Kafka from Maven Central jars: the reference broker, its tools, and the class path of the Java suite.
+# Downloads Apache Kafka's jars from Maven Central, and runs its tools. JavaScript calls java.js instead.
 #
 #   kafka.sh jars                     download the jars once, and print the class path
-#   kafka.sh server FILE              run a combined broker and controller from a properties file; formats a new data directory
 #   kafka.sh tool CLASS ARGS...       run a main class
 #
 # CLIENTS_CACHE sets the directory for the jars, and KAFKA_VERSION their version (default: the one that Odradek implements).
-# No background process is left, because `server` replaces the shell with the JVM.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 version=${KAFKA_VERSION:-$(cat "$here/../../../src/protocol/schema/kafka-version")}
@@ -28,24 +26,18 @@ fetch_jars() {
   echo "$output" >&2
   return 1
 }
-run_java() { java -XX:+UseSerialGC -XX:TieredStopAtLevel="${JIT_LEVEL:-4}" -Dlog4j2.configurationFile="$here/log4j2.yaml" -cp "$libs/*" "$@"; }
 
 command=${1:-}
 shift || true
 fetch_jars
 case $command in
   jars) echo "$libs/*" ;;
-  tool) run_java -Xmx512m "$@" ;;
-  server)
-    data=$(sed -n 's/^log.dirs=//p' "$1")
-    if [ ! -e "$data/meta.properties" ]; then
-      JIT_LEVEL=1 run_java -Xmx256m kafka.tools.StorageTool format -t "$(printf 'clienttestsclienttest%s' g)" \
-        -c "$1" --standalone >/dev/null
-    fi
-    exec java -Xms512m -Xmx512m -server -XX:+UseG1GC -Dlog4j2.configurationFile="$here/log4j2.yaml" -cp "$libs/*" kafka.Kafka "$1"
+  tool)
+    exec java -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel="${JIT_LEVEL:-4}" \
+      -Dlog4j2.configurationFile="$here/log4j2.yaml" -cp "$libs/*" "$@"
     ;;
   *)
-    sed -n '2,9p' "$0" | cut -c3- >&2
+    sed -n '2,7p' "$0" | cut -c3- >&2
     exit 2
     ;;
 esac

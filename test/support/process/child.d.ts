@@ -22,6 +22,7 @@ export class Child {
   constructor(command: string, args: readonly string[], options?: ChildOptions);
   readonly child: ChildProcess;
   readonly pid: number;
+  readonly killSignal: NodeJS.Signals;
   /** Resolves to the exit code, the terminating signal, or the reason why the command could not start. */
   readonly ended: Promise<number | string>;
   readonly isRunning: boolean;
@@ -29,7 +30,12 @@ export class Child {
   readonly output: string;
   tail(lineCount?: number): string;
   /** Resolves to the condition's first truthy value. Rejects with the output's tail if the process ends before. */
-  until<T>(what: string, condition: () => T, timeoutMs?: number): Promise<NonNullable<Awaited<T>>>;
+  until<T>(
+    what: string,
+    condition: () => T,
+    timeoutMs?: number,
+    intervalMs?: number,
+  ): Promise<NonNullable<Awaited<T>>>;
   /** Waits for output that matches. */
   printed(pattern: RegExp, timeoutMs?: number): Promise<RegExpExecArray>;
   /** Resolves to the broker addresses once `odradek start` has announced them. */

@@ -10,7 +10,7 @@ import { until } from '../until.js';
 
 /** The default timeout only catches hangs. */
 const TIMEOUT_MS = 300_000;
-const SERVING = /^odradek: serving on (\S+) /m;
+export const SERVING = /^odradek: serving on (\S+) /m;
 
 export const running = new Set();
 // This listener comes first, because others delete the children's directories.
@@ -81,7 +81,9 @@ export class Child {
 
   until(what, condition, timeoutMs = TIMEOUT_MS, intervalMs = undefined) {
     const check = async () => (await condition()) || this.assertAlive();
-    return until(() => `${what}; ${this.name} said:\n${this.tail()}`, timeoutMs, check, intervalMs);
+    const describe = () =>
+      `${typeof what === 'function' ? what() : what}; ${this.name} said:\n${this.tail()}`;
+    return until(describe, timeoutMs, check, intervalMs);
   }
 
   async printed(pattern, timeoutMs) {

@@ -1,13 +1,12 @@
-// Starts and stops Odradek or Apache Kafka as a child process with its own data directory. Both get the same properties
-// file. A restart on the same directory keeps its ports, because a KRaft voter record contains the controller port.
-import { spawn, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+// A measured node of Odradek or Apache Kafka with its own directory. Both get the same properties file.
+import { existsSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { findFreePorts } from '../../../dist/platform/net/free-ports.js';
+import { freePort } from '../../support/free-port.js';
+import { kafkaJars, kafkaJava } from '../../support/kafka/java.js';
 import { CURRENT_KAFKA } from '../../support/kafka-releases.js';
-import { until } from '../../support/until.js';
+import { Node, portsOf } from '../../support/process/node.js';
+import { root } from '../../support/run.js';
 import {
   compilerSeconds,
   cpuSeconds,
@@ -17,10 +16,7 @@ import {
 } from './machine.js';
 import { askBroker } from './wire.js';
 
-const here = fileURLToPath(new URL('.', import.meta.url));
-export const usualLauncher = join(here, '../../..', 'bin', 'odradek.js');
-const kafkaScript = join(here, 'kafka.sh');
-const log4jFile = join(here, '../../support/kafka/log4j2.yaml');
+export const usualLauncher = join(root, 'bin/odradek.js');
 
 /** The JVM options that Apache Kafka's kafka-server-start.sh passes. */
 const KAFKA_JVM_OPTIONS = [
@@ -43,12 +39,6 @@ export const ENVIRONMENT = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
 /** An ApiVersions v0 request with correlation id 1 and no client id. */
 const API_VERSIONS_FRAME = Buffer.from('0000000a0012000000000001ffff', 'hex');
 
-const running = new Set();
-for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
-process.on('exit', () => {
-  for (const broker of running) broker.process.kill('SIGKILL');
-});
-
 /** Resolves to true if a broker responds to ApiVersions, and to false if nothing is listening yet. */
 function askApiVersions(port) {
   return new Promise((resolve) => {
@@ -63,36 +53,23 @@ function askApiVersions(port) {
   });
 }
 
-let kafkaClassPath = '';
 /** The release of Apache Kafka that the benchmarks start. */
 export let kafkaVersion = CURRENT_KAFKA;
 
 export function useKafka(version) {
-  if (version !== kafkaVersion) kafkaClassPath = '';
   kafkaVersion = version;
 }
 
-/** Odradek would take the variable for a config, so only this script gets it. */
-function runKafkaScript(...args) {
-  const env = { ...process.env, KAFKA_VERSION: kafkaVersion };
-  return spawnSync('bash', [kafkaScript, ...args], { encoding: 'utf8', env });
-}
-
 export function classPath() {
-  if (kafkaClassPath === '') {
-    const result = runKafkaScript('jars');
-    if (result.status !== 0) throw new Error(`no Apache Kafka: ${result.stderr}`);
-    kafkaClassPath = result.stdout.trim();
-  }
-  return kafkaClassPath;
+  return kafkaJars(kafkaVersion);
 }
 
 export function javaArguments(mainClass, args) {
-  return [`-Dlog4j2.configurationFile=${log4jFile}`, '-cp', classPath(), mainClass, ...args];
+  return kafkaJava(kafkaVersion, [])(mainClass, ...args)[1];
 }
 
 /** The key stores that keytool generated for the key store tests. */
-const KEYSTORES = join(here, '../../fixtures/keystores');
+const KEYSTORES = join(root, 'test/fixtures/keystores');
 export const CA_FILE = join(KEYSTORES, 'ca.pem');
 const TLS_CONFIGS = {
   'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,SSL:SSL,CONTROLLER:PLAINTEXT',
@@ -101,73 +78,37 @@ const TLS_CONFIGS = {
   'ssl.keystore.type': 'PKCS12',
 };
 
-/** Writes the broker's properties file. If `tlsPort` is 0, there is no TLS listener. */
-function writeProperties(file, directory, [port, controllerPort, tlsPort], configs) {
-  const tls = tlsPort === 0 ? '' : `SSL://127.0.0.1:${tlsPort},`;
-  const properties = {
-    'process.roles': 'broker,controller',
-    'node.id': '1',
-    listeners: `${tls}PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${controllerPort}`,
-    'advertised.listeners': `${tls}PLAINTEXT://127.0.0.1:${port}`,
-    'controller.listener.names': 'CONTROLLER',
-    'controller.quorum.bootstrap.servers': `127.0.0.1:${controllerPort}`,
-    'log.dirs': join(directory, 'data'),
-    'offsets.topic.replication.factor': '1',
-    'transaction.state.log.replication.factor': '1',
-    'transaction.state.log.min.isr': '1',
-    'share.coordinator.state.topic.replication.factor': '1',
-    'share.coordinator.state.topic.min.isr': '1',
+/** Writes the config and formats the directory, so that this work is not part of a measured startup. */
+async function prepare(node, configs, hasTls) {
+  if (hasTls) node.ports.tls = await freePort();
+  const tls = hasTls ? `SSL://127.0.0.1:${node.ports.tls},` : '';
+  node.configs = {
+    listeners: `${tls}PLAINTEXT://${node.bootstrap},CONTROLLER://${node.address}`,
+    'advertised.listeners': `${tls}PLAINTEXT://${node.bootstrap}`,
     'group.initial.rebalance.delay.ms': '0',
     // The files of deleted topics are removed promptly, to free space for the next run.
     'log.segment.delete.delay.ms': '100',
-    ...(tlsPort === 0 ? {} : TLS_CONFIGS),
+    ...(hasTls ? TLS_CONFIGS : {}),
     ...configs,
   };
-  const lines = Object.entries(properties).map(([key, value]) => `${key}=${value}\n`);
-  writeFileSync(file, lines.join(''));
+  if (node.isKafka) await node.format('--standalone');
+  else node.writeProperties();
 }
 
-/** Writes the config and formats the directory on first use, so that this work is not part of a measured startup. */
-async function prepareDirectory(kind, directory, configs, hasTls) {
-  const file = join(directory, 'server.properties');
-  mkdirSync(directory, { recursive: true });
-  if (!existsSync(file)) {
-    const [port, controllerPort, tlsPort] = await findFreePorts('127.0.0.1', 3);
-    const ports = [port, controllerPort, hasTls ? tlsPort : 0];
-    writeProperties(file, directory, ports, configs);
-    if (kind === 'kafka') {
-      const result = runKafkaScript('format', file);
-      if (result.status !== 0) throw new Error(`formatting failed: ${result.stderr}`);
-    }
-  }
-  return file;
-}
+class MeasuredBroker {
+  readyMs = 0;
+  /** The tick statistics that Odradek logs at a clean shutdown. Null until then, and for other brokers. */
+  tickTimes = null;
 
-class BrokerProcess {
-  constructor(kind, directory, port, tlsPort, child) {
-    this.kind = kind;
+  constructor(directory, node) {
+    this.kind = node.kind;
     this.directory = directory;
-    this.dataDirectory = join(directory, 'data');
-    this.port = port;
-    this.bootstrap = `127.0.0.1:${port}`;
-    this.tlsBootstrap = `127.0.0.1:${tlsPort}`;
-    this.process = child;
-    this.pid = child.pid;
-    this.readyMs = 0;
-    /** The tick statistics that Odradek logs at a clean shutdown. Null until then, and for other brokers. */
-    this.tickTimes = null;
-    this.exited = new Promise((resolve) => {
-      child.on('exit', (code, signal) => {
-        running.delete(this);
-        this.exitCode = code ?? signal;
-        resolve();
-      });
-    });
-    running.add(this);
-  }
-
-  get isRunning() {
-    return running.has(this);
+    this.dataDirectory = node.directory;
+    this.port = node.ports.broker;
+    this.bootstrap = node.bootstrap;
+    this.tlsBootstrap = `127.0.0.1:${node.ports.tls}`;
+    this.process = node.process;
+    this.pid = node.process.pid;
   }
 
   get dataDirectories() {
@@ -202,42 +143,28 @@ class BrokerProcess {
     return openFiles(this.pid);
   }
 
-  logTail() {
-    const lines = readFileSync(join(this.directory, 'broker.logger'), 'utf8').split('\n');
-    return lines.slice(-15).join('\n');
-  }
-
-  async kill() {
-    this.process.kill('SIGKILL');
-    await this.exited;
+  kill() {
+    return this.process.kill();
   }
 
   /** Shuts the broker down with SIGTERM, and returns how many milliseconds that took. */
   async stop() {
-    if (!this.isRunning) throw new Error(`the broker had ended (${this.exitCode})`);
+    this.process.assertAlive();
     const startMs = performance.now();
-    this.process.kill('SIGTERM');
-    const timer = setTimeout(() => this.process.kill('SIGKILL'), STOP_TIMEOUT_MS);
-    await this.exited;
-    clearTimeout(timer);
-    if (this.exitCode === 'SIGKILL') throw new Error('the broker did not stop');
+    const code = await this.process.stop('SIGTERM', STOP_TIMEOUT_MS);
+    if (code === 'SIGKILL') throw new Error('the broker did not stop');
     const stopMs = performance.now() - startMs;
-    if (this.kind === 'odradek') this.tickTimes = readTickTimes(this.directory);
+    const lines = this.kind === 'odradek' ? this.process.output.split('\n') : [];
+    const line = lines.findLast((one) => one.includes('"msg":"the times of ticks"'));
+    this.tickTimes = line === undefined ? null : JSON.parse(line);
     return stopMs;
   }
 
   /** Stops the broker and deletes its directory, once its figures have been read. */
   async discard() {
-    if (this.isRunning) await (this.kind === 'odradek' ? this.stop() : this.kill());
+    if (this.process.isRunning) await (this.kind === 'odradek' ? this.stop() : this.kill());
     rmSync(this.directory, { recursive: true, force: true });
   }
-}
-
-/** Returns the tick statistics of the last broker that shut down in this directory, or null. */
-function readTickTimes(directory) {
-  const lines = readFileSync(join(directory, 'broker.logger'), 'utf8').split('\n');
-  const line = lines.findLast((one) => one.includes('"msg":"the times of ticks"'));
-  return line === undefined ? null : JSON.parse(line);
 }
 
 /**
@@ -258,35 +185,25 @@ export async function startBroker(
     executable = undefined,
   } = {},
 ) {
-  const file = await prepareDirectory(kind, directory, configs, hasTls);
-  const properties = readFileSync(file, 'utf8');
-  const port = Number(/PLAINTEXT:\/\/127\.0\.0\.1:(\d+),CONTROLLER/.exec(properties)[1]);
-  const tlsPort = Number(/SSL:\/\/127\.0\.0\.1:(\d+)/.exec(properties)?.[1] ?? 0);
-  const [command, args] =
-    kind === 'kafka'
-      ? ['java', [...KAFKA_JVM_OPTIONS, ...javaArguments('kafka.Kafka', [file])]]
-      : [
-          executable?.path ?? node,
-          [
-            ...(executable === undefined ? [...nodeOptions, launcher] : []),
-            ...['start', '--config', file, '--log-level', 'debug'],
-            ...startArguments,
-          ],
-        ];
-  const log = openSync(join(directory, 'broker.logger'), 'a');
-  const startMs = performance.now();
-  const child = spawn(command, args, {
-    stdio: ['ignore', log, log],
+  const dataDirectory = join(directory, 'data');
+  const server = new Node(kind, dataDirectory, await portsOf(dataDirectory), {
+    java: kafkaJava(kafkaVersion, KAFKA_JVM_OPTIONS),
+    odradek: (...args) =>
+      executable === undefined
+        ? [node, [...nodeOptions, launcher, ...args]]
+        : [executable.path, args],
     cwd: directory,
-    env: { ...ENVIRONMENT, ODRADEK_CACHE: executable?.cache },
+    environment: { ...ENVIRONMENT, ODRADEK_CACHE: executable?.cache },
   });
-  const broker = new BrokerProcess(kind, directory, port, tlsPort, child);
-  const answers = async () => {
-    if (await askApiVersions(port)) return true;
-    if (broker.isRunning) return false;
-    throw new Error(`the ${kind} broker ended with ${broker.exitCode}\n${broker.logTail()}`);
-  };
-  await until(() => `the ${kind} broker\n${broker.logTail()}`, START_TIMEOUT_MS, answers, 1);
+  if (!existsSync(server.file)) await prepare(server, configs, hasTls);
+  // The search for the jars is no part of a startup either.
+  if (server.isKafka) classPath();
+  const startMs = performance.now();
+  const broker = new MeasuredBroker(
+    directory,
+    server.start('--log-level', 'debug', ...startArguments),
+  );
+  await server.process.until('a response', () => askApiVersions(broker.port), START_TIMEOUT_MS, 1);
   broker.readyMs = performance.now() - startMs;
   return broker;
 }

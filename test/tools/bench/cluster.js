@@ -1,39 +1,29 @@
 // Starts three combined brokers and controllers of Odradek or Apache Kafka from properties files. Apart from their
 // addresses and the caller's configs, the nodes have Apache Kafka's defaults.
-import { execFileSync } from 'node:child_process';
-import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { findFreePorts } from '../../../dist/platform/net/free-ports.js';
+import { Cluster as Quorum } from '../../support/process/cluster.js';
 import { until } from '../../support/until.js';
-import { usualLauncher } from './broker.js';
 import { exactCpuSeconds, loopSeconds } from './machine.js';
 import { askBroker, POLL_MS } from './wire.js';
 
 const NODE_IDS = [1, 2, 3];
-const CLUSTER_ID = 'benchesbenchesbenchegg';
 const TIMEOUT_MS = 180_000;
 
 /** Writes each node's properties and formats its storage, so that neither is part of a measured startup. */
 async function prepare(bench, kind, configs) {
-  const ports = await findFreePorts('127.0.0.1', 2 * NODE_IDS.length);
-  const voters = NODE_IDS.map((id) => `${id}@127.0.0.1:${ports[2 * id - 1]}`);
-  return NODE_IDS.map((id) => {
-    const directory = bench.newDirectory(kind);
-    const file = join(directory, 'server.properties');
-    const lines = [
-      'process.roles=broker,controller',
-      `node.id=${id}`,
-      `listeners=PLAINTEXT://127.0.0.1:${ports[2 * id - 2]},CONTROLLER://127.0.0.1:${ports[2 * id - 1]}`,
-      'controller.listener.names=CONTROLLER',
-      `controller.quorum.voters=${voters}`,
-      `log.dirs=${join(directory, 'data')}`,
-      ...Object.entries(configs).map(([key, value]) => `${key}=${value}`),
-    ];
-    mkdirSync(directory);
-    writeFileSync(file, `${lines.join('\n')}\n`);
-    execFileSync(process.execPath, [usualLauncher, 'format', '-t', CLUSTER_ID, '-c', file]);
-    return directory;
-  });
+  const directories = NODE_IDS.map(() => bench.newDirectory(kind));
+  const quorum = new Quorum(bench.directory, { isStatic: true });
+  // Odradek's tool formats for both kinds, because it is quicker.
+  for (const id of NODE_IDS)
+    await quorum.addNode(
+      id,
+      'odradek',
+      'broker,controller',
+      configs,
+      join(directories[id - 1], 'data'),
+    );
+  await quorum.formatAll();
+  return directories;
 }
 
 export class Cluster {

@@ -3,9 +3,9 @@
 import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { register } from 'node:module';
 import { join } from 'node:path';
-import { Program } from '../../suites/clients/program.js';
 import { descendantsOf } from '../../support/descendants.js';
 import { freePort } from '../../support/free-port.js';
+import { Program } from '../../support/process/program.js';
 import { until } from '../../support/until.js';
 import { ENVIRONMENT, javaArguments, usualLauncher } from './broker.js';
 import { cpuSeconds, peakMegabytes } from './machine.js';
@@ -128,7 +128,7 @@ async function measure(kind, report, broker, workload) {
   const command = commandOf(kind, await writeConfigs(broker, workload));
   const startMs = performance.now();
   const variables = { ...ENVIRONMENT, ...environment };
-  const worker = new Program(`the ${kind} worker`, command, variables, () => false);
+  const worker = new Program(`the ${kind} worker`, command, variables);
   const waitFor = (what, condition, pollMs = POLL_MS) =>
     until(what, TIMEOUT_MS, async () => (await condition()) || worker.assertAlive(), pollMs);
   const deliver = async (first) => {

@@ -3,9 +3,10 @@ import { execFile, spawn } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { launcher } from '../../../support/process/odradek.js';
+import { startTarget } from '../../../support/process/target.js';
 import { until } from '../../../support/until.js';
 import { expectEqual, runCase } from '../cluster/quorum.js';
-import { launcher, startTarget } from '../target.js';
 
 const run = promisify(execFile);
 const GROUP = `my $(touch evaluated) "group's`;

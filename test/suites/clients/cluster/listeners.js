@@ -1,9 +1,10 @@
 // Adds and removes a listener at run time. `--target kafka` compares Apache Kafka's results and messages.
 import { join } from 'node:path';
 import { freePort } from '../../../support/free-port.js';
+import { startTimeoutMs } from '../../../support/process/node.js';
+import { launcher } from '../../../support/process/odradek.js';
 import { run } from '../../../support/run.js';
 import { untilSucceeds } from '../../../support/until.js';
-import { launcher, startTimeoutMs } from '../target.js';
 import { runCase, withCluster } from './quorum.js';
 import { QuorumCluster } from './quorum-cluster.js';
 
@@ -29,7 +30,7 @@ class Broker {
     const options = Object.entries(changes).flatMap(([key, value]) =>
       value === null ? ['--delete', key] : ['--set', `${key}=${value}`],
     );
-    const target = ['-b', `127.0.0.1:${this.node.ports.broker}`, '--broker', String(this.node.id)];
+    const target = ['-b', this.node.bootstrap, '--broker', String(this.node.id)];
     const args = [launcher, 'configs', 'alter', ...target, ...options];
     return expectOutput(error ?? /^/, error === undefined ? 0 : 1, process.execPath, args);
   }
@@ -76,9 +77,9 @@ export async function runListenersSuite(context, javaProgram) {
       );
     }
     const [fixed, derived] = brokers;
-    fixed.node.more = { 'advertised.listeners': fixed.own };
+    fixed.node.configs = { 'advertised.listeners': fixed.own };
     await cluster.formatAll();
-    for (const node of cluster.nodes.values()) node.start();
+    cluster.startAll();
     await runCase(context, 'an added listener authenticates clients', async () => {
       await untilSucceeds('the broker', startTimeoutMs, () =>
         fixed.alter(fixed.adding('SASL_PLAINTEXT', 'first')),

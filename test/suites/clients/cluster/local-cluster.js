@@ -1,84 +1,61 @@
 // Tests `odradek start --brokers 3` through the CLI alone: the cluster serves once it prints its addresses, a signal
 // stops all brokers, and a restart keeps the data. The cluster outlives one broker, and exits with 1 after the last.
-import { execFile, spawn } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { accepts } from '../../../support/accepts.js';
+import { startTimeoutMs } from '../../../support/process/node.js';
+import { launcher, Odradek } from '../../../support/process/odradek.js';
 import { until } from '../../../support/until.js';
-import { launcher, startTimeoutMs } from '../target.js';
 import { expectEqual, runCase } from './quorum.js';
 
 const run = promisify(execFile);
 const BROKERS = 3;
 const VALUES = ['one', 'two', 'three'];
 
-/** A running `odradek start --brokers 3`. The first line of its stdout has the bootstrap addresses. */
-class LocalCluster {
+/** A running `odradek start --brokers 3`. It has ended when no broker holds its output any longer. */
+class LocalCluster extends Odradek {
   constructor(dataDir) {
     const args = ['start', '--brokers', String(BROKERS), '--port', '0', '--data-dir', dataDir];
-    this.child = spawn(process.execPath, [launcher, ...args]);
-    this.bootstrap = '';
-    this.said = [];
-    createInterface({ input: this.child.stdout }).on('line', (line) => {
-      this.bootstrap ||= /^odradek: serving on (\S+) \(data in /.exec(line)?.[1] ?? '';
-    });
-    createInterface({ input: this.child.stderr }).on('line', (line) => this.said.push(line));
-    this.exited = new Promise((resolve) => {
-      this.child.on('close', (code, signal) => {
-        this.exitCode = code ?? signal;
-        resolve();
-      });
-    });
-  }
-
-  get addresses() {
-    return this.bootstrap.split(',');
+    super(args, { endEvent: 'close', killSignal: 'SIGTERM' });
   }
 
   async serving() {
-    await until('a cluster that serves', startTimeoutMs, () => {
-      if (this.exitCode !== undefined) throw new Error(`it ended with ${this.exitCode}`);
-      return this.bootstrap !== '';
-    });
+    this.addresses = await super.serving(startTimeoutMs);
     expectEqual('addresses', this.addresses.length, BROKERS);
   }
 
   async odradek(...args) {
-    const { stdout } = await run(process.execPath, [launcher, ...args, '-b', this.bootstrap]);
+    const { stdout } = await run(process.execPath, [
+      launcher,
+      ...args,
+      '-b',
+      this.addresses.join(),
+    ]);
     return stdout;
   }
 
   /** Returns the PIDs of the brokers, which are child processes of the launcher. */
   brokerPids() {
-    const { pid } = this.child;
+    const { pid } = this;
     const pids = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').trim().split(' ');
     expectEqual('processes', pids.length, BROKERS);
     return pids.map(Number);
   }
 
-  async checkAllGone() {
+  async checkEnd(exitCode) {
+    await this.until('its end', () => !this.isRunning, 60_000);
+    expectEqual('exit code', this.exitCode, exitCode);
     for (const address of this.addresses) {
       if (await accepts(address)) throw new Error(`something still listens on ${address}`);
     }
   }
 
-  ended() {
-    return until('the cluster to end', 60_000, () => this.exitCode !== undefined);
-  }
-
-  async signal(signal) {
-    this.child.kill(signal);
-    await this.ended();
-    expectEqual(`exit code after ${signal}`, this.exitCode, 0);
-    await this.checkAllGone();
-  }
-
   /** Sends two signals, because the second one kills all remaining brokers. */
   kill() {
-    for (const signal of ['SIGINT', 'SIGTERM']) this.child.kill(signal);
-    return this.exited;
+    for (const signal of ['SIGINT', 'SIGTERM']) this.signal(signal);
+    return this.ended;
   }
 }
 
@@ -100,7 +77,10 @@ export async function runLocalClusterSuite(context) {
       const [{ partitions }] = JSON.parse(described);
       expectEqual('replicas', partitions[0].replicas.length, BROKERS);
     });
-    await runCase(context, 'stopped by a signal', () => cluster.signal('SIGINT'));
+    await runCase(context, 'stopped by a signal', () => {
+      cluster.signal('SIGINT');
+      return cluster.checkEnd(0);
+    });
     await runCase(context, 'starts again with what it had', async () => {
       cluster = new LocalCluster(dataDir);
       await cluster.serving();
@@ -109,9 +89,7 @@ export async function runLocalClusterSuite(context) {
     const pids = cluster.brokerPids();
     await runCase(context, 'serves without a killed broker', async () => {
       process.kill(pids.splice(1, 1)[0], 'SIGKILL');
-      await until('the report of the exit', 60_000, () =>
-        cluster.said.some((line) => /^odradek: broker 2 exited .* 2 of 3 brokers/.test(line)),
-      );
+      await cluster.printed(/^odradek: broker 2 exited .* 2 of 3 brokers/m, 60_000);
       const describe = ['topics', 'describe', 'orders', '--json'];
       await until('new leaders', 60_000, async () => {
         const [{ partitions }] = JSON.parse(await cluster.odradek(...describe));
@@ -121,17 +99,11 @@ export async function runLocalClusterSuite(context) {
     });
     await runCase(context, 'ends with its last broker', async () => {
       for (const pid of pids) process.kill(pid, 'SIGKILL');
-      await cluster.ended();
-      expectEqual('exit code', cluster.exitCode, 1);
-      await cluster.checkAllGone();
-      const reason = cluster.said.find((line) =>
-        /^odradek: the cluster has stopped: broker \d exited/.test(line),
-      );
-      if (reason === undefined) throw new Error(`no reason given: ${cluster.said.slice(-3)}`);
-      return reason;
+      await cluster.checkEnd(1);
+      return (await cluster.printed(/^odradek: the cluster has stopped: broker \d exited.*/m))[0];
     });
   } catch (error) {
-    console.log(cluster.said.slice(-60).join('\n'));
+    console.log(cluster.tail(60));
     throw error;
   } finally {
     await cluster.kill();

@@ -1,15 +1,14 @@
 // Tests fetching from followers (KIP-392) with three brokers in separate racks. The brokers' metrics must show that
 // consumers with `client.rack` read from the broker in their rack. No record may be missed or duplicated while that
 // broker is killed, lags, is fenced, or truncates its log after a leader was killed.
-import { spawn } from 'node:child_process';
-import { mkdirSync } from 'node:fs';
-import { join } from 'node:path';
-import { createInterface } from 'node:readline';
+
 import { setTimeout as sleep } from 'node:timers/promises';
-import { freePort } from '../../../support/free-port.js';
+import { freePorts } from '../../../support/free-port.js';
+import { Program } from '../../../support/process/program.js';
 import { until } from '../../../support/until.js';
-import { newNodes, Producer } from './cluster-kill.js';
+import { Producer } from '../producer.js';
 import { runCase } from './quorum.js';
+import { threeNodes } from './three-nodes.js';
 
 const SELECTOR = 'org.apache.kafka.common.replica.RackAwareReplicaSelector';
 const NEAR_ID = 2;
@@ -19,46 +18,28 @@ const PAUSE_SECONDS = 0.05;
 /** Longer than the broker session timeout, so that the paused broker is fenced. */
 const PAUSE_MS = 5000;
 
-class Reader {
-  constructor(name, [command, args], environment) {
-    this.name = name;
-    this.count = 0;
-    this.said = [];
-    this.process = spawn(command, args, {
-      env: { ...process.env, ...environment },
-    });
-    for (const stream of [this.process.stdout, this.process.stderr]) {
-      createInterface({ input: stream }).on('line', (line) => {
-        const match = /^read (\d+)$/.exec(line);
-        if (match) this.count = Number(match[1]);
-        else this.said.push(line);
-      });
-    }
-    this.process.on('close', (code, signal) => {
-      this.code = code ?? signal;
+class Reader extends Program {
+  count = 0;
+
+  constructor(name, command, environment) {
+    super(name, command, environment, (words) => {
+      const match = /^read (\d+)$/.exec(words.join(' '));
+      if (match) this.count = Number(match[1]);
+      return match !== null;
     });
   }
 
-  async readMore(count) {
+  readMore(count) {
     const wanted = this.count + count;
-    await until(
-      () => `${this.name} to read ${wanted}: ${this.count} are`,
+    return this.until(
+      () => `${wanted} records, not ${this.count}`,
+      () => this.count >= wanted,
       90_000,
-      () => {
-        if (this.code !== undefined) throw new Error(`${this.name}: ${this.said.slice(-3)}`);
-        return this.count >= wanted;
-      },
     );
   }
 
-  async finish(total) {
-    this.process.stdin.write(`${total}\n`);
-    await until(
-      () => `${this.name} to read all ${total}: ${this.count} are`,
-      120_000,
-      () => this.code !== undefined,
-    );
-    if (this.code !== 0) throw new Error(`${this.name}: ${this.said.slice(-3)}`);
+  finish(total) {
+    return this.endWith(total, () => `all ${total} records, not ${this.count}`);
   }
 }
 
@@ -79,21 +60,18 @@ class Racks {
   }
 
   async start() {
-    const directory = join(this.context.directory, 'near-replica');
-    mkdirSync(directory, { recursive: true });
-    this.adminPorts = await Promise.all([1, 2, 3].map(() => freePort()));
-    const cluster = await newNodes(directory, (id) => ({
+    this.adminPorts = await freePorts(3);
+    const cluster = await threeNodes(this.context.directory, (id) => ({
       'broker.rack': `rack-${id}`,
       'replica.selector.class': SELECTOR,
       'odradek.admin.listener': `127.0.0.1:${this.adminPorts[id - 1]}`,
     }));
-    this.nodes = cluster.nodes;
-    this.near = this.nodes[NEAR_ID - 1];
-    for (const node of this.nodes) node.start();
-    await Promise.all(this.nodes.map((node) => node.serves()));
+    this.cluster = cluster;
+    this.near = cluster.nodes.get(NEAR_ID);
+    await cluster.serveAll();
     const [python] = this.programs.confluent;
     const { suite } = this.context;
-    this.producer = new Producer(python, cluster.bootstrap, suite, PAUSE_SECONDS);
+    this.producer = new Producer(python, cluster.bootstrap, suite, { PAUSE_SECONDS });
     await this.producer.ackedMore(READ_BETWEEN);
     const topic = `${suite}-idempotent`;
     const environment = { BOOTSTRAP: cluster.bootstrap, TOPIC: topic, RACK: `rack-${NEAR_ID}` };
@@ -129,12 +107,8 @@ class Racks {
   }
 
   async end() {
-    for (const it of [this.producer, ...this.readers]) it?.process.kill('SIGKILL');
-    for (const node of this.nodes ?? []) {
-      if (!node.isRunning) continue;
-      node.process.kill('SIGCONT');
-      await node.kill();
-    }
+    for (const it of [this.producer, ...this.readers]) await it?.kill();
+    await this.cluster?.killAll();
   }
 }
 
@@ -146,30 +120,28 @@ export async function runNearReplicaSuite(context, python, java) {
     await runCase(context, 'the near broker killed, and back behind', async () => {
       await racks.near.kill();
       await racks.readMore();
-      racks.near.start();
-      await racks.near.serves();
+      await racks.near.start().serving();
       return await racks.readNear();
     });
     await runCase(context, 'the near broker fenced', async () => {
-      racks.near.process.kill('SIGSTOP');
+      racks.near.signal('SIGSTOP');
       await sleep(PAUSE_MS);
       await racks.readMore();
-      racks.near.process.kill('SIGCONT');
+      racks.near.signal('SIGCONT');
       return await racks.readNear();
     });
     await runCase(context, 'leaders killed, followers truncate', async () => {
-      for (const node of racks.nodes.filter((it) => it !== racks.near)) {
+      for (const node of racks.cluster.all.filter((it) => it !== racks.near)) {
         await node.kill();
         await racks.readMore();
-        node.start();
-        await node.serves();
+        await node.start().serving();
         await racks.readMore();
       }
       return await racks.readNear();
     });
     await runCase(context, 'everything once, in order', () => racks.finish());
   } catch (error) {
-    for (const { nodeId, tail } of racks.nodes ?? []) console.log(`${nodeId}: ${tail.join('\n')}`);
+    console.log(racks.cluster?.logTails());
     context.report(`FAILED ${context.suite} ${error.message.replaceAll('\n', ' ')}`);
   } finally {
     await racks.end();

@@ -4,8 +4,8 @@
 
 import { truncateSync } from 'node:fs';
 import { join } from 'node:path';
+import { startTimeoutMs } from '../../../support/process/node.js';
 import { until } from '../../../support/until.js';
-import { startTimeoutMs } from '../target.js';
 import { checkEqualLogs, checkQuorum, killLeader, Load, runCase, withCluster } from './quorum.js';
 import { QuorumCluster } from './quorum-cluster.js';
 
@@ -30,14 +30,13 @@ class CombinedNodes {
   }
 
   get nodes() {
-    return [...this.cluster.nodes.values()];
+    return this.cluster.all;
   }
 
   async start() {
     const { cluster } = this;
     for (const [i, kind] of ['odradek', 'kafka', 'odradek'].entries())
       await cluster.addNode(1 + i, kind, 'broker,controller', configs);
-    for (const node of this.nodes) node.writeProperties();
     for (const node of this.nodes)
       await node.format(node.id === 1 ? '--standalone' : '--no-initial-controllers');
     for (const node of this.nodes) node.start();
@@ -48,7 +47,7 @@ class CombinedNodes {
   async whenAllServe() {
     for (const node of this.nodes) {
       await until(`three brokers as node ${node.id} sees them`, startTimeoutMs, async () => {
-        return (await this.tools.run('brokers', node.bootstrap).catch(() => '')) === '1 2 3';
+        return (await this.tools.run('brokers', node.target).catch(() => '')) === '1 2 3';
       });
     }
   }
@@ -61,7 +60,7 @@ class CombinedNodes {
     for (const node of this.nodes) {
       let said = '';
       await until(`replicas in sync as node ${node.id} sees them`, 30_000, async () => {
-        said = await this.tools.run('describe', node.bootstrap, TOPIC).catch((it) => it.message);
+        said = await this.tools.run('describe', node.target, TOPIC).catch((it) => it.message);
         // The comparison ignores which replica is the current leader.
         return said.replaceAll(/^(\S+) \d+/gm, '$1') === lines.join('\n');
       }).catch((error) => {
@@ -71,11 +70,11 @@ class CombinedNodes {
   }
 
   async replicate() {
-    await this.tools.run('create', this.nodes[0].bootstrap, TOPIC, REPLICAS, '-');
+    await this.tools.run('create', this.nodes[0].target, TOPIC, REPLICAS, '-');
     await this.whenInSync();
     for (const [partition, node] of this.nodes.entries()) {
       const words = [TOPIC, String(partition), '0', String(RECORDS)];
-      await this.tools.run('produce', node.bootstrap, ...words);
+      await this.tools.run('produce', node.target, ...words);
     }
     await this.consumeAll();
   }
@@ -83,7 +82,7 @@ class CombinedNodes {
   async consumeAll() {
     for (const node of this.nodes) {
       for (const partition of ['0', '1', '2']) {
-        const said = await this.tools.run('consume', node.bootstrap, TOPIC, partition);
+        const said = await this.tools.run('consume', node.target, TOPIC, partition);
         if (said !== String(RECORDS)) throw new Error(`${said} records of ${TOPIC}-${partition}`);
       }
     }
@@ -141,7 +140,7 @@ export async function runCombinedSuite(context, javaProgram) {
   await withCluster(cluster, async () => {
     await runCase(context, 'join by themselves', () => it.start());
     await runCase(context, 'records replicated among all', () => it.replicate());
-    await load.start(cluster, it.nodes.map((node) => node.bootstrap)[0]);
+    await load.start(cluster, it.nodes.map((node) => node.target)[0]);
     await runCase(context, 'leader killed', () => it.killLeader());
     await runCase(context, 'disk of ours replaced', () => it.replaceDisk('odradek'));
     await runCase(context, 'nothing lost', async () => {

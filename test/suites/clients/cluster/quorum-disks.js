@@ -1,6 +1,7 @@
 // Replaces the disks of Odradek voters beside an Apache Kafka voter, without `controller.quorum.auto.join.enable`.
+
+import { startTimeoutMs } from '../../../support/process/node.js';
 import { until } from '../../../support/until.js';
-import { startTimeoutMs } from '../target.js';
 import { checkEqualLogs, checkQuorum, expectEqual, runCase, withCluster } from './quorum.js';
 import { QuorumCluster } from './quorum-cluster.js';
 

@@ -4,8 +4,8 @@
 // topics, configs and log.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { startTimeoutMs } from '../../../support/process/node.js';
 import { until } from '../../../support/until.js';
-import { startTimeoutMs } from '../target.js';
 import { checkEqualLogs, checkQuorum, expectEqual, Load, runCase, withCluster } from './quorum.js';
 import { QuorumCluster } from './quorum-cluster.js';
 
@@ -61,7 +61,6 @@ class MovingQuorum {
     this.oursToo = await cluster.addNode(103, 'odradek', 'controller', oftenSnapshots);
     this.broker = await cluster.addNode(1, 'odradek', 'broker');
     this.theirBroker = await cluster.addNode(2, 'kafka', 'broker', oftenSnapshots);
-    for (const node of cluster.nodes.values()) node.writeProperties();
   }
 
   run(name, act) {
@@ -98,7 +97,7 @@ class MovingQuorum {
   }
 
   setConfig(...words) {
-    return this.cluster.tools.run('set-config', this.broker.bootstrap, ...words);
+    return this.cluster.tools.run('set-config', this.broker.target, ...words);
   }
 
   async startTheirs() {
@@ -107,7 +106,7 @@ class MovingQuorum {
     await broker.format();
     for (const node of [theirs, broker]) node.start();
     await this.serving(broker, '1');
-    await load.start(cluster, broker.bootstrap);
+    await load.start(cluster, broker.target);
     await this.setConfig('TOPIC', 'load-0', 'retention.ms', '1234567');
     await this.setConfig('BROKER', '-', 'log.retention.ms', '7654321');
     await checkQuorum(cluster, [101], [1]);
@@ -115,7 +114,7 @@ class MovingQuorum {
 
   serving(broker, ids) {
     return until(`brokers ${ids}`, startTimeoutMs, async () => {
-      return (await this.cluster.tools.run('brokers', broker.bootstrap).catch(() => '')) === ids;
+      return (await this.cluster.tools.run('brokers', broker.target).catch(() => '')) === ids;
     });
   }
 
@@ -151,15 +150,15 @@ class MovingQuorum {
     const summary = await load.checkNothingLost(cluster, [broker, theirBroker]);
     const topics = load.acked.map(({ topic }) => topic);
     const [ours, theirs] = await Promise.all(
-      [broker, theirBroker].map((it) => cluster.tools.run('describe', it.bootstrap, ...topics)),
+      [broker, theirBroker].map((it) => cluster.tools.run('describe', it.target, ...topics)),
     );
     expectEqual('topics as each broker describes them', theirs, ours);
     for (const [topic, value] of [
       ['load-0', '1234567 DYNAMIC_TOPIC_CONFIG'],
       ['load-1', '7654321 DYNAMIC_DEFAULT_BROKER_CONFIG'],
     ]) {
-      for (const { bootstrap } of [broker, theirBroker]) {
-        const words = ['get-config', bootstrap, 'TOPIC', topic, 'retention.ms'];
+      for (const { target } of [broker, theirBroker]) {
+        const words = ['get-config', target, 'TOPIC', topic, 'retention.ms'];
         expectEqual(`retention of ${topic}`, await cluster.tools.run(...words), value);
       }
     }
@@ -191,7 +190,7 @@ export async function runMovedSuite(context, javaProgram) {
     await it.run('nothing lost', () => it.checkSameImages());
     await it.run('one history', async () => {
       await cluster.killAll();
-      return checkEqualLogs([...cluster.nodes.values()]);
+      return checkEqualLogs(cluster.all);
     });
   });
 }

@@ -2,8 +2,9 @@
 // whose leaders are killed while topics are being created. At the end, every acknowledged topic must exist, and the
 // metadata logs of all nodes must be identical.
 import { spawnSync } from 'node:child_process';
+import { startTimeoutMs } from '../../../support/process/node.js';
+import { launcher } from '../../../support/process/odradek.js';
 import { until } from '../../../support/until.js';
-import { launcher, startTimeoutMs } from '../target.js';
 import { QuorumCluster } from './quorum-cluster.js';
 
 const KILLS = 4;
@@ -82,7 +83,7 @@ export class Load {
     for (const broker of brokers) {
       let lost = [];
       const isComplete = async () => {
-        const topics = new Set((await cluster.tools.run('topics', broker.bootstrap)).split(' '));
+        const topics = new Set((await cluster.tools.run('topics', broker.target)).split(' '));
         lost = this.acked.filter(({ topic }) => !topics.has(topic));
         return lost.length === 0;
       };
@@ -97,7 +98,7 @@ export class Load {
 /** Waits until every running node reports the given voters and observers. A node may have just been restarted. */
 export async function checkQuorum(cluster, voters, observers) {
   const ids = { voters: voters.join(), observers: observers.join() };
-  const live = [...cluster.nodes.values()].filter((node) => node.isRunning);
+  const live = cluster.all.filter((node) => node.isRunning);
   for (const node of live) {
     let expected = '';
     let seen = '';
@@ -205,7 +206,7 @@ class Registered {
     this.theirs.start();
     for (const node of this.brokers) {
       await until('two brokers', startTimeoutMs, async () => {
-        const ids = await this.tools.run('brokers', node.bootstrap).catch(() => '');
+        const ids = await this.tools.run('brokers', node.target).catch(() => '');
         return ids === '1 2';
       });
     }
@@ -217,7 +218,7 @@ class Registered {
   }
 
   describe(node, ...topics) {
-    return this.tools.run('describe', node.bootstrap, ...topics).catch((error) => error.message);
+    return this.tools.run('describe', node.target, ...topics).catch((error) => error.message);
   }
 
   /** Waits until both brokers describe the topics with exactly these lines. */
@@ -235,10 +236,10 @@ class Registered {
 
   async topics() {
     const { ours, theirs } = this;
-    await this.tools.run('create', ours.bootstrap, 'forwarded', '1:2,2:1', '-');
-    await this.tools.run('create', theirs.bootstrap, 'created', '1:2,2:1', '-');
+    await this.tools.run('create', ours.target, 'forwarded', '1:2,2:1', '-');
+    await this.tools.run('create', theirs.target, 'created', '1:2,2:1', '-');
     const args = ['topics', 'create', 'by-cli', '--partitions', '2', '--replication-factor', '2'];
-    const servers = ours.bootstrap.slice('brokers='.length);
+    const servers = ours.bootstrap;
     const cli = spawnSync(process.execPath, [launcher, ...args, '--bootstrap-server', servers]);
     if (cli.status !== 0) throw new Error(`topics create: ${cli.stdout}${cli.stderr}`);
     await this.described(['created', 'forwarded'], bothLead('created', 'forwarded'));
@@ -251,18 +252,11 @@ class Registered {
 
   async configs() {
     const { ours, theirs, tools, cluster } = this;
-    await tools.run('set-config', ours.bootstrap, 'TOPIC', 'created', 'retention.ms', '1234567');
-    await tools.run(
-      'set-config',
-      theirs.bootstrap,
-      'TOPIC',
-      'forwarded',
-      'retention.ms',
-      '7654321',
-    );
+    await tools.run('set-config', ours.target, 'TOPIC', 'created', 'retention.ms', '1234567');
+    await tools.run('set-config', theirs.target, 'TOPIC', 'forwarded', 'retention.ms', '7654321');
     const controllers = cluster.controllersTarget;
     await tools.run('set-config', controllers, 'BROKER', '-', 'log.retention.ms', '10000000');
-    await tools.run('set-config', ours.bootstrap, 'BROKER', '1', 'log.cleaner.threads', '2');
+    await tools.run('set-config', ours.target, 'BROKER', '1', 'log.cleaner.threads', '2');
     const expected = [
       ['TOPIC', 'created', 'retention.ms', '1234567 DYNAMIC_TOPIC_CONFIG'],
       ['TOPIC', 'forwarded', 'retention.ms', '7654321 DYNAMIC_TOPIC_CONFIG'],
@@ -272,7 +266,7 @@ class Registered {
     for (const [type, name, key, value] of expected) {
       for (const node of this.brokers) {
         await until(`${key} of ${name} on node ${node.id}`, 10_000, async () => {
-          return (await tools.run('get-config', node.bootstrap, type, name, key)) === value;
+          return (await tools.run('get-config', node.target, type, name, key)) === value;
         });
       }
     }
@@ -282,14 +276,14 @@ class Registered {
   async produce(from) {
     for (const [i, partition] of ['0', '1'].entries()) {
       const words = ['created', partition, String(from), String(RECORDS)];
-      await this.tools.run('produce', this.brokers[i].bootstrap, ...words);
+      await this.tools.run('produce', this.brokers[i].target, ...words);
     }
   }
 
   async consume(count) {
     for (const node of this.brokers.filter((it) => it.isRunning)) {
       for (const partition of ['0', '1']) {
-        const said = await this.tools.run('consume', node.bootstrap, 'created', partition);
+        const said = await this.tools.run('consume', node.target, 'created', partition);
         expectEqual(`records of partition ${partition}`, said, String(count));
       }
     }
@@ -299,8 +293,8 @@ class Registered {
     const { ours } = this;
     await ours.kill();
     await this.described(['created'], ['created-0 2 [1, 2] [2]', 'created-1 2 [2, 1] [2]']);
-    await this.tools.run('produce', this.theirs.bootstrap, 'created', '0', String(RECORDS), '100');
-    await this.tools.run('produce', this.theirs.bootstrap, 'created', '1', String(RECORDS), '100');
+    await this.tools.run('produce', this.theirs.target, 'created', '0', String(RECORDS), '100');
+    await this.tools.run('produce', this.theirs.target, 'created', '1', String(RECORDS), '100');
     ours.start();
     await this.described(['created'], ['created-0 2 [1, 2] [1, 2]', 'created-1 2 [2, 1] [1, 2]']);
     await this.consume(RECORDS + 100);
@@ -340,7 +334,7 @@ export async function runRegisteredSuite(context, javaProgram) {
     await runCase(context, 'killed and started again', () => it.killOurs());
     await runCase(context, 'controlled shutdown of either', () => it.stopEach());
     await runCase(context, 'their active controller killed', async () => {
-      await load.start(cluster, it.ours.bootstrap);
+      await load.start(cluster, it.ours.target);
       const pauseMs = await killLeader(cluster, load);
       await load.stop();
       await load.checkNothingLost(cluster, it.brokers);
@@ -363,7 +357,7 @@ export async function killLeader(cluster, load) {
 
 /** Upgrades kraft.version to 1, which moves the static voter set into the log, with each voter's directory id. */
 async function upgradeKraftVersion(cluster, broker) {
-  const server = broker.bootstrap.slice('brokers='.length);
+  const server = broker.bootstrap;
   const update = (...args) =>
     cluster.tools.run('features', '--bootstrap-server', server, ...args).catch((it) => it.message);
   const upgrade = ['upgrade', '--feature', 'kraft.version=1'];
@@ -396,13 +390,13 @@ export async function runMixedSuite(context, javaProgram, kinds, isStatic) {
     const broker = await cluster.addNode(1, 'odradek', 'broker');
     await runCase(context, 'elect a leader', async () => {
       await cluster.formatAll('--release-version', context.kafkaVersion);
-      for (const node of cluster.nodes.values()) node.start();
+      cluster.startAll();
       await until('a broker', startTimeoutMs, async () => {
-        return (await cluster.tools.run('brokers', broker.bootstrap).catch(() => '')) === '1';
+        return (await cluster.tools.run('brokers', broker.target).catch(() => '')) === '1';
       });
       await checkQuorum(cluster, [101, 102, 103], [1]);
     });
-    await load.start(cluster, broker.bootstrap);
+    await load.start(cluster, broker.target);
     const pausesMs = [];
     for (let kill = 1; kill <= KILLS; kill++) {
       if (isStatic && kill === 1 + KILLS / 2) {
@@ -427,7 +421,7 @@ export async function runMixedSuite(context, javaProgram, kinds, isStatic) {
     });
     await runCase(context, 'one history', async () => {
       await cluster.killAll();
-      return checkEqualLogs([...cluster.nodes.values()]);
+      return checkEqualLogs(cluster.all);
     });
   });
 }

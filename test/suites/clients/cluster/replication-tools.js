@@ -3,8 +3,9 @@
 import { execFile } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { startTimeoutMs } from '../../../support/process/node.js';
+import { launcher } from '../../../support/process/odradek.js';
 import { until } from '../../../support/until.js';
-import { launcher, startTimeoutMs } from '../target.js';
 import { expectEqual, runCase, withCluster } from './quorum.js';
 import { QuorumCluster } from './quorum-cluster.js';
 
@@ -40,7 +41,7 @@ class Session {
   constructor(cluster, usesKafkaTools) {
     this.cluster = cluster;
     this.usesKafkaTools = usesKafkaTools;
-    this.address = `127.0.0.1:${cluster.nodes.get(1).ports.broker}`;
+    this.address = cluster.nodes.get(1).bootstrap;
     this.steps = [];
   }
 
@@ -111,7 +112,7 @@ class Session {
         WAIT_MS,
         async () => {
           text = await this.cluster.tools
-            .run('describe', node.bootstrap, topic)
+            .run('describe', node.target, topic)
             .catch((error) => error.message);
           return pattern.test(text);
         },
@@ -303,17 +304,17 @@ async function start(cluster, kind) {
     await cluster.addNode(id, kind, id === 1 ? 'broker,controller' : 'broker', more);
   }
   await cluster.formatAll();
-  for (const node of cluster.nodes.values()) node.start();
+  cluster.startAll();
   await awaitBrokers(cluster);
 }
 
 function awaitBrokers(cluster) {
   return until('three brokers', startTimeoutMs, async () => {
-    const counts = [...cluster.nodes.values()].map(async (node) => {
+    const counts = cluster.all.map(async (node) => {
       const [, stdout] = await odradek([
         'kafka-broker-api-versions',
         '--bootstrap-server',
-        `127.0.0.1:${node.ports.broker}`,
+        node.bootstrap,
       ]);
       return stdout.match(/ \(id: /g)?.length;
     });

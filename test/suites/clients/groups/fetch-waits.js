@@ -4,11 +4,11 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { freePort } from '../../../support/free-port.js';
+import { Program } from '../../../support/process/program.js';
+import { startTarget } from '../../../support/process/target.js';
 import { until } from '../../../support/until.js';
 import { runCase } from '../cluster/quorum.js';
 import { newNode } from '../installed.js';
-import { Program } from '../program.js';
-import { startTarget } from '../target.js';
 import { connectKafkaJs } from './group-matrix.js';
 
 const EARLY = ['KafkaJS', 'Sarama', 'Sarama 1.43', 'kafka-go', 'Java'];
@@ -98,7 +98,7 @@ async function runLibraries(context) {
   };
   for (const [index, [library, program]] of Object.entries(programs).entries()) {
     const clientId = `billing-${index}`;
-    const member = new Program(library, program(clientId), {}, () => false);
+    const member = new Program(library, program(clientId));
     const check = () => checkWaits(context, timer, library, clientId, member);
     await runCase(context, library, check).finally(() => member.kill());
   }
@@ -110,7 +110,7 @@ async function readToEnd(context) {
   const producer = kafka.producer();
   await producer.connect();
   const command = kcatMember(address, 'reader', '-e', '-X', 'fetch.wait.max.ms=5000');
-  const kcat = new Program('kcat', command, {}, () => false);
+  const kcat = new Program('kcat', command);
   const values = Array.from({ length: 8 }, (_, index) => `order-${index}`);
   try {
     await until('the first Fetch', DEADLINE_MS, () => timer.fetches.length > 0);

@@ -12,9 +12,9 @@
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { Program } from '../../../support/process/program.js';
+import { startTarget } from '../../../support/process/target.js';
 import { until } from '../../../support/until.js';
-import { Program } from '../program.js';
-import { startTarget } from '../target.js';
 import { GroupHistory } from './group-history.js';
 import { reportStandstill } from './group-report.js';
 

@@ -1,7 +1,7 @@
 // Prints diagnostics for a group that stalled or violated a guarantee: the progress of each member and partition, the
 // coordinator's view of the group, and the members' last output and thread dumps.
 import { execFile } from 'node:child_process';
-import { launcher } from '../target.js';
+import { launcher } from '../../../support/process/odradek.js';
 
 /** How many lines of a member's output are shown before its thread dump, which can have hundreds of lines. */
 const lastLineCount = 40;

@@ -9,9 +9,10 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { freePort } from '../../../support/free-port.js';
+import { launcher } from '../../../support/process/odradek.js';
+import { Program } from '../../../support/process/program.js';
+import { startTarget } from '../../../support/process/target.js';
 import { until } from '../../../support/until.js';
-import { Program } from '../program.js';
-import { launcher, startTarget } from '../target.js';
 import { connectKafkaJs } from './group-matrix.js';
 
 const JOIN_GROUP = 11;

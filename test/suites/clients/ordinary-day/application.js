@@ -10,10 +10,10 @@
 // A member prints `record MEMBER TOPIC PARTITION OFFSET RECORD` and `error TEXT`.
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { startTimeoutMs } from '../../../support/process/node.js';
 import { until } from '../../../support/until.js';
 import { CommandProgram, decodeWord } from '../command-program.js';
 import { javaProgram } from '../installed.js';
-import { startTimeoutMs } from '../target.js';
 import { PERMANENT, WORKLOADS } from './workloads.js';
 
 const cache = (...path) => join(process.env['CLIENTS_CACHE'], ...path);

@@ -2,12 +2,11 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { accepts } from '../../../support/accepts.js';
 import { freePort } from '../../../support/free-port.js';
+import { startTimeoutMs } from '../../../support/process/node.js';
 import { until, untilSucceeds } from '../../../support/until.js';
 import { QuorumCluster } from '../cluster/quorum-cluster.js';
 import { javaProgram } from '../installed.js';
-import { startTimeoutMs } from '../target.js';
 import { Application, CLIENTS, GROUP_TIMEOUT_MS, parseRecord } from './application.js';
 import { undelivered } from './outcomes.js';
 import { EXPIRY_MS, MESSAGE_BYTES_MAX, PERMANENT, TEMPORARY, WORKLOADS } from './workloads.js';
@@ -113,8 +112,8 @@ class Day {
       this.nodes.push(await this.cluster.addNode(id, kind, 'broker,controller', configs));
     }
     await this.cluster.formatAll();
-    await Promise.all(this.nodes.map(startNode));
-    const bootstrap = this.nodes.map(({ ports }) => `127.0.0.1:${ports.broker}`).join();
+    await this.cluster.serveAll();
+    const { bootstrap } = this.cluster;
     this.target = `brokers=${bootstrap}`;
     this.applications = Object.keys(CLIENTS).map(
       (client) => new Application(client, bootstrap, () => this.phases.at(-1).name),
@@ -177,7 +176,7 @@ class Day {
       await interval;
       interval = sleep(RESTART_INTERVAL_MS);
       await node.stop();
-      await startNode(node);
+      await node.start().serving();
       await this.settled();
     }
   }
@@ -192,8 +191,8 @@ class Day {
   }
 
   async collectFindings() {
-    for (const { more } of this.nodes.filter(({ kind }) => kind === 'odradek')) {
-      const response = await fetch(`http://${more['odradek.admin.listener']}/health/cluster`);
+    for (const { configs } of this.nodes.filter(({ kind }) => kind === 'odradek')) {
+      const response = await fetch(`http://${configs['odradek.admin.listener']}/health/cluster`);
       for (const { cause, sentence } of (await response.json()).findings)
         this.findings.add(`${this.phases.at(-1).name}: ${cause}: ${sentence}`);
     }
@@ -218,19 +217,10 @@ class Day {
   async stop() {
     await this.each(async ({ client, driver }) => {
       await driver.stop();
-      writeFileSync(join(this.cluster.directory, `${client}.log`), driver.program.said.join('\n'));
+      writeFileSync(join(this.cluster.directory, `${client}.log`), driver.program.output);
     });
-    await this.cluster.killAll();
     await this.cluster.stop();
   }
-}
-
-function startNode(node) {
-  node.start();
-  return until(`node ${node.id} to listen`, startTimeoutMs, () => {
-    if (!node.isRunning) throw new Error(`node ${node.id} exited with ${node.endedWith}`);
-    return accepts(`127.0.0.1:${node.ports.broker}`);
-  });
 }
 
 /** `kind` is `odradek` or `kafka`. The nodes' data and the logs of all processes go to `directory`. */

@@ -19,17 +19,19 @@ import { runDay } from './day.js';
 const SIDES = ['odradek', 'kafka'];
 const options = parseOptions({ results: { type: 'string' }, run: { type: 'string' } });
 const sidesToRun = SIDES.filter((side) => side === (options.run ?? side));
+options.results &&= resolve(options.results);
+// The clients' programs have paths that are relative to that folder.
+process.chdir(join(import.meta.dirname, '..'));
 process.env['CLIENTS_CACHE'] ??= join(homedir(), '.cache', 'odradek-clients');
 
 async function prepare() {
   if (options.run !== undefined && !([...SIDES, 'none'].includes(options.run) && options.results))
     throw new Error('--run takes odradek, kafka or none, and requires --results');
-  const script = join(import.meta.dirname, '..', 'prepare.sh');
-  if (sidesToRun.length > 0) await run('bash', [script, 'java', 'python', 'node', 'go']);
+  if (sidesToRun.length > 0) await run('bash', ['prepare.sh', 'java', 'python', 'node', 'go']);
 }
 
 async function compareOn(size) {
-  const results = resolve(options.results ?? temporaryDirectory('day'));
+  const results = options.results ?? temporaryDirectory('day');
   const directoryOf = (side) => join(results, `${side}-on-${size}`);
   const fileOf = (side) => join(directoryOf(side), 'day.json');
   for (const side of sidesToRun) {

@@ -2,19 +2,14 @@
 // idempotent producer writes, a group reads and commits, and pairs of consume-transform-produce loops copy the input in
 // transactions. The checkers of the other suites judge the outcome. KILLS sets the number of kills (default: 1, the short
 // form; 3 kills each node once).
-import { execFile } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { promisify } from 'node:util';
+import { kafkaJava } from '../../../support/kafka/java.js';
 import { until } from '../../../support/until.js';
-import { Node, newNodes } from '../cluster/cluster-kill.js';
 import { runCase } from '../cluster/quorum.js';
+import { threeNodes } from '../cluster/three-nodes.js';
 import { checkCopied } from '../transactions/copy-history.js';
 
-const run = promisify(execFile);
 const KILLS = Number(process.env['KILLS'] ?? 1);
 const PROGRESS_TIMEOUT_MS = 180_000;
-const JAVA_FOLDER = join(import.meta.dirname, '../../../support/kafka');
 const CONFIGS = {
   'offsets.topic.num.partitions': 3,
   'offsets.topic.replication.factor': 3,
@@ -37,46 +32,7 @@ const KAFKA_CONFIGS = {
   'log.cleaner.dedupe.buffer.size': 8 * 1024 * 1024,
 };
 
-/** Returns the class of a node that runs this version of Apache Kafka. */
-async function kafkaNodeClass(version) {
-  const env = { ...process.env, KAFKA_VERSION: version };
-  const { stdout } = await run('bash', [join(JAVA_FOLDER, 'kafka.sh'), 'jars'], { env });
-  const logging = `-Dlog4j2.configurationFile=${join(JAVA_FOLDER, 'log4j2.yaml')}`;
-  const jvm = [
-    '-Xmx384m',
-    '-XX:+UseSerialGC',
-    '-XX:TieredStopAtLevel=1',
-    logging,
-    '-cp',
-    stdout.trim(),
-  ];
-  return class extends Node {
-    get file() {
-      return `${this.configs['log.dirs']}.properties`;
-    }
-
-    async format() {
-      const { 'odradek.cluster.id': clusterId, ...configs } = this.configs;
-      const lines = Object.entries({ ...configs, ...KAFKA_CONFIGS }).map(
-        ([key, value]) => `${key}=${value}\n`,
-      );
-      writeFileSync(this.file, lines.join(''));
-      await run('java', [
-        ...jvm,
-        'kafka.tools.StorageTool',
-        'format',
-        '-t',
-        clusterId,
-        '-c',
-        this.file,
-      ]);
-    }
-
-    command() {
-      return ['java', [...jvm, 'kafka.Kafka', this.file]];
-    }
-  };
-}
+const KAFKA_JVM = ['-Xmx384m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
 
 /** Waits until every workload has done more than it has now. */
 function progressOf(workloads) {
@@ -90,7 +46,7 @@ function progressOf(workloads) {
 function untilCluster(what, nodes, condition) {
   return until(what, PROGRESS_TIMEOUT_MS, () => {
     const exited = nodes.find(({ isRunning }) => !isRunning);
-    if (exited) throw new Error(`node ${exited.nodeId} exited while the suite waited for ${what}`);
+    if (exited) throw new Error(`node ${exited.id} exited while the suite waited for ${what}`);
     return condition();
   });
 }
@@ -104,7 +60,7 @@ async function killInTurn(nodes, cluster, workloads) {
     const victim = nodes[kill % nodes.length];
     await victim.kill();
     await progressOf(workloads);
-    await victim.start();
+    victim.start();
     await fullIsr();
   }
 }
@@ -149,18 +105,19 @@ async function checkHistories(context, nodes, bootstrap, protocols) {
 }
 
 export async function runOwnClientSuite(context, kafkaVersion = context.kafkaVersion) {
-  const NodeClass = context.target === 'kafka' ? await kafkaNodeClass(kafkaVersion) : Node;
-  const { nodes, bootstrap } = await newNodes(context.directory, () => CONFIGS, NodeClass);
+  const kind = context.target;
+  const configs = { ...CONFIGS, ...(kind === 'kafka' && KAFKA_CONFIGS) };
+  const java = kafkaJava(kafkaVersion, KAFKA_JVM);
+  const cluster = await threeNodes(context.directory, () => configs, { kind, java });
   // KIP-848 groups are generally available from Kafka 4.0 on.
   const protocols = ['eager', 'cooperative', ...(kafkaVersion.startsWith('3.') ? [] : ['kip-848'])];
   try {
-    await Promise.all(nodes.map((node) => node.format?.()));
-    for (const node of nodes) await node.start();
-    await checkHistories(context, nodes, bootstrap, protocols);
+    cluster.startAll();
+    await checkHistories(context, cluster.all, cluster.bootstrap, protocols);
   } catch (error) {
-    for (const { nodeId, tail } of nodes) console.log(`node ${nodeId}:\n${tail.join('\n')}`);
+    console.log(cluster.logTails());
     throw error;
   } finally {
-    for (const node of nodes) if (node.isRunning) await node.kill();
+    await cluster.killAll();
   }
 }

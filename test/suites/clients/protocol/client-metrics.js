@@ -4,9 +4,10 @@ import { execFile, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { freePort } from '../../../support/free-port.js';
+import { launcher } from '../../../support/process/odradek.js';
+import { startTarget } from '../../../support/process/target.js';
 import { until } from '../../../support/until.js';
 import { expectEqual, runCase } from '../cluster/quorum.js';
-import { launcher, startTarget } from '../target.js';
 
 const run = promisify(execFile);
 const RECORDS = 20;

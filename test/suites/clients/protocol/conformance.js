@@ -2,7 +2,7 @@
 // recorded from Apache Kafka, so `--target kafka` verifies that they are still accurate.
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { startTarget } from '../target.js';
+import { startTarget } from '../../../support/process/target.js';
 
 const root = fileURLToPath(new URL('../../../..', import.meta.url));
 const vitest = join(root, 'node_modules', 'vitest', 'vitest.mjs');

@@ -16,7 +16,7 @@ import {
   sampleSets,
 } from '../../../schema/core/protobuf/cases.js';
 import { ProtocComparison } from '../../../schema/core/protobuf/protoc-comparison.js';
-import { startTarget } from '../target.js';
+import { startTarget } from '../../../support/process/target.js';
 import { withOwnServer } from './own-server.js';
 
 const isFull = process.env['PROTOC_FULL'] === '1';

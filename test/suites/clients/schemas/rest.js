@@ -1,6 +1,6 @@
 // Runs HTTP clients against an Odradek REST proxy and schema registry, both connected to the broker under test.
 import { join } from 'node:path';
-import { startTarget } from '../target.js';
+import { startTarget } from '../../../support/process/target.js';
 import { withOwnServer } from './own-server.js';
 
 export async function runRestSuite(context, programs) {

@@ -1,7 +1,7 @@
 // Runs real serializers against an Odradek schema registry that is connected to the broker under test, which may be
 // Apache Kafka. Serializers in other languages exchange records with Java's through the command in `JAVA_SERIALIZERS`.
 import { join } from 'node:path';
-import { startTarget } from '../target.js';
+import { startTarget } from '../../../support/process/target.js';
 import { withOwnServer } from './own-server.js';
 
 export async function runSchemaRegistrySuite(context, java, programs) {

@@ -4,10 +4,10 @@ import { copyFileSync, existsSync, readFileSync, rmSync, writeFileSync } from 'n
 import { join } from 'node:path';
 import { freePort } from '../../../support/free-port.js';
 import { ENCRYPTION_TYPES, kerberosModule, keytabModule, REALM } from '../../../support/kdc.js';
+import { launcher } from '../../../support/process/odradek.js';
+import { Program } from '../../../support/process/program.js';
 import { run } from '../../../support/run.js';
 import { until } from '../../../support/until.js';
-import { Program } from '../program.js';
-import { launcher } from '../target.js';
 import { OTHER_REALM, TOPIC, withKerberos } from './kerberos.js';
 import { odradek } from './security.js';
 

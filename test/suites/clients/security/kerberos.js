@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { freePort } from '../../../support/free-port.js';
 import { ENCRYPTION_TYPES, Kdc, keytabModule, REALM } from '../../../support/kdc.js';
-import { startTarget } from '../target.js';
+import { startTarget } from '../../../support/process/target.js';
 import { Client, odradek } from './security.js';
 
 export const TOPIC = 'secured';

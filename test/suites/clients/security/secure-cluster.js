@@ -6,11 +6,11 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { freePort } from '../../../support/free-port.js';
 import { Kdc, keytabModule, REALM } from '../../../support/kdc.js';
+import { startTimeoutMs } from '../../../support/process/node.js';
 import { until } from '../../../support/until.js';
-import { Producer } from '../cluster/cluster-kill.js';
 import { runCase, withCluster } from '../cluster/quorum.js';
 import { QuorumCluster } from '../cluster/quorum-cluster.js';
-import { startTimeoutMs } from '../target.js';
+import { Producer } from '../producer.js';
 
 const NODE_IDS = [1, 2, 3];
 const ACKED_BETWEEN = 1000;
@@ -57,8 +57,8 @@ async function secureConfigs({ ports }, saslConfigs) {
 async function allServe(cluster) {
   for (const node of cluster.nodes.values()) {
     await until(`node ${node.id} to know all brokers`, startTimeoutMs, async () => {
-      if (!node.isRunning) throw new Error(`node ${node.id} ended with ${node.endedWith}`);
-      return (await cluster.tools.run('brokers', node.bootstrap).catch(() => '')) === '1 2 3';
+      node.process.assertAlive();
+      return (await cluster.tools.run('brokers', node.target).catch(() => '')) === '1 2 3';
     });
   }
 }
@@ -106,15 +106,14 @@ async function runCluster(context, python, javaProgram, saslConfigs, environment
       for (const id of NODE_IDS) {
         nodes.push(await cluster.addNode(id, 'odradek', 'broker,controller'));
       }
-      for (const node of nodes) node.more = await secureConfigs(node, saslConfigs);
+      for (const node of nodes) node.configs = await secureConfigs(node, saslConfigs);
       for (const node of nodes) {
         await node.format('--add-scram', 'SCRAM-SHA-512=[name=node,password=node-secret]');
       }
       await runCase(context, 'killed and restarted', async () => {
-        for (const node of nodes) node.start();
+        cluster.startAll();
         await allServe(cluster);
-        const bootstrap = nodes.map(({ ports }) => `127.0.0.1:${ports.broker}`).join();
-        producer = new Producer(python, bootstrap, context.suite, 0.5);
+        producer = new Producer(python, cluster.bootstrap, context.suite, { PAUSE_SECONDS: 0.5 });
         await killAndRestart(cluster, producer, nodes[1]);
       });
       await runCase(context, 'with Apache Kafka among them', async () => {
@@ -127,10 +126,9 @@ async function runCluster(context, python, javaProgram, saslConfigs, environment
       });
     });
   } catch (error) {
-    if (producer !== undefined)
-      console.log(`the producer:\n${producer.said.slice(-20).join('\n')}`);
+    if (producer !== undefined) console.log(`the producer:\n${producer.tail()}`);
     throw error;
   } finally {
-    producer?.process.kill('SIGKILL');
+    await producer?.kill();
   }
 }

@@ -5,9 +5,10 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { freePort } from '../../../support/free-port.js';
+import { launcher } from '../../../support/process/odradek.js';
+import { Program } from '../../../support/process/program.js';
+import { startTarget } from '../../../support/process/target.js';
 import { until } from '../../../support/until.js';
-import { Program } from '../program.js';
-import { launcher, startTarget } from '../target.js';
 
 const keystores = fileURLToPath(new URL('../../../fixtures/keystores', import.meta.url));
 const topic = 'secured';

@@ -6,7 +6,7 @@ import { cpSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
-import { startTarget } from '../target.js';
+import { startTarget } from '../../../support/process/target.js';
 
 const golden = fileURLToPath(new URL('../../../fixtures/golden/', import.meta.url));
 /** Matches the lines in which DumpLogSegments reports a damaged file. */

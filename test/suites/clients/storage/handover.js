@@ -15,7 +15,8 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { CURRENT_KAFKA } from '../../../support/kafka-releases.js';
-import { formatTarget, launcher, startTarget } from '../target.js';
+import { launcher } from '../../../support/process/odradek.js';
+import { formatTarget, startTarget } from '../../../support/process/target.js';
 
 const BATCH_OVERHEAD_BYTES = 12;
 const ATTRIBUTES_AT = 21;
@@ -93,8 +94,10 @@ export async function runHandoverSuite(context, javaProgram, formatter, stayCoun
     // Apache Kafka compacts a log without updating this file, so Odradek relies on its removal.
     const tombstoneFile = join(dataDir, '__transaction_state-0', 'tombstones.deleted');
     if (kind === other && stay > 0) writeFileSync(tombstoneFile, '');
-    const environment = kind === other ? { KAFKA_VERSION: context.kafkaVersion } : {};
-    const server = await startTarget(kind, dataDir, { configs, environment });
+    const server = await startTarget(kind, dataDir, {
+      configs,
+      kafkaVersion: context.kafkaVersion,
+    });
     context.server = server;
     if (kind === other) checkRefused(dataDir);
     if (existsSync(tombstoneFile)) throw new Error(`Apache Kafka has kept ${tombstoneFile}`);

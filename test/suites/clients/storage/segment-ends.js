@@ -4,10 +4,11 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import kafkajs from 'kafkajs';
+import { startTimeoutMs } from '../../../support/process/node.js';
+import { launcher } from '../../../support/process/odradek.js';
 import { until, untilSucceeds } from '../../../support/until.js';
 import { expectEqual, runCase, withCluster } from '../cluster/quorum.js';
 import { QuorumCluster } from '../cluster/quorum-cluster.js';
-import { launcher, startTimeoutMs } from '../target.js';
 
 const NODE_CONFIGS = {
   'log.cleanup.policy': 'compact',
@@ -25,7 +26,6 @@ const range = (from, end) => Array.from({ length: end - from }, (_, i) => from +
 const segmentOf = (node, offset) =>
   join(node.directory, 'table-0', `${String(offset).padStart(20, '0')}.log`);
 const sizeOf = (path) => statSync(path, { throwIfNoEntry: false })?.size;
-const brokerOf = (node) => `127.0.0.1:${node.ports.broker}`;
 const odradek = (...args) =>
   spawnSync(process.execPath, [launcher, ...args], {
     encoding: 'utf8',
@@ -35,7 +35,7 @@ const odradek = (...args) =>
 
 async function produce(node, topic, keys, valueBytes = VALUE_BYTES) {
   const { Kafka, Partitioners, logLevel } = kafkajs;
-  const kafka = new Kafka({ brokers: [brokerOf(node)], logLevel: logLevel.NOTHING });
+  const kafka = new Kafka({ brokers: [node.bootstrap], logLevel: logLevel.NOTHING });
   const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner });
   try {
     for (const key of keys) {
@@ -60,7 +60,7 @@ function countKeys(node, topic) {
       '--from-beginning',
       '--exit',
       '-b',
-      brokerOf(node),
+      node.bootstrap,
     );
     if (status !== 0) throw new Error(stderr);
     return new Set(stdout.match(/\d+/g)).size;

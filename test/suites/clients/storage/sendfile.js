@@ -2,15 +2,15 @@
 // log. Two of the consumers are frozen meanwhile, so that their ranges stay queued. Every record must be intact, and
 // every group must go on reading. SENDFILE_ROUNDS sets the number of rounds.
 import { execFile } from 'node:child_process';
-import { mkdirSync, readdirSync, readlinkSync } from 'node:fs';
+import { readdirSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { freePort } from '../../../support/free-port.js';
+import { launcher } from '../../../support/process/odradek.js';
+import { Program } from '../../../support/process/program.js';
 import { checkSendfileUse, sendfileConfigs } from '../../../support/sendfile-use.js';
 import { until } from '../../../support/until.js';
-import { newNodes } from '../cluster/cluster-kill.js';
-import { Program } from '../program.js';
-import { launcher } from '../target.js';
+import { threeNodes } from '../cluster/three-nodes.js';
 
 const run = promisify(execFile);
 const ROUNDS = Number(process.env['SENDFILE_ROUNDS'] ?? 2);
@@ -30,11 +30,12 @@ const CONFIGS = {
 class Soak {
   readers = [];
 
-  constructor(python, { nodes, bootstrapOf }) {
+  constructor(python, cluster) {
     this.python = python;
-    this.nodes = nodes;
+    this.cluster = cluster;
+    this.nodes = cluster.all;
     // Node 3 has no replica of the topics, and is never stopped.
-    this.environment = { BOOTSTRAP: bootstrapOf(nodes[2]) };
+    this.environment = { BOOTSTRAP: this.nodes[2].bootstrap };
   }
 
   async cli(...args) {
@@ -49,7 +50,7 @@ class Soak {
 
   /** Waits until the ISR of each partition of `truncated` consists of these nodes, and returns its leader. */
   async untilInSync(...nodes) {
-    const isr = nodes.map(({ nodeId }) => nodeId).sort();
+    const isr = nodes.map(({ id }) => id).sort();
     const { leader } = await until(`the ISR ${isr}`, TIMEOUT_MS, async () => {
       const [topic] = await this.cli('topics', 'describe', 'truncated').catch(() => []);
       const isDone = (it) => it.leader > 0 && String(it.isr.sort()) === String(isr);
@@ -67,8 +68,7 @@ class Soak {
   }
 
   async start() {
-    for (const node of this.nodes) node.start();
-    await Promise.all(this.nodes.map((node) => node.serves()));
+    await this.cluster.serveAll();
     await this.client('create', 'truncated');
     await this.client('create', 'expired', 'segment.bytes=2000000', 'retention.bytes=6000000');
     await this.client('create', 'deleted');
@@ -87,7 +87,7 @@ class Soak {
 
   async whileTwoAreFrozen(action) {
     const signal = (name) => {
-      for (const { program } of this.readers.slice(2)) program.child.kill(name);
+      for (const { program } of this.readers.slice(2)) program.signal(name);
     };
     signal('SIGSTOP');
     await action();
@@ -115,11 +115,11 @@ class Soak {
     await this.client('write', 'truncated', 16);
     await this.untilRead(this.readers);
     await this.whileTwoAreFrozen(async () => {
-      leader.process.kill('SIGSTOP');
+      leader.signal('SIGSTOP');
       other.start();
       await this.untilInSync(other);
       await this.client('write', 'truncated', 2);
-      leader.process.kill('SIGCONT');
+      leader.signal('SIGCONT');
       await this.untilInSync(...replicas);
     });
   }
@@ -146,11 +146,8 @@ function hasDeletedFiles(node) {
 }
 
 export async function runSendfileSuite(context, python) {
-  const directory = join(context.directory, 'sendfile');
-  mkdirSync(directory, { recursive: true });
-  const adminPorts = [await freePort(), await freePort(), await freePort()];
-  const configsOf = (id) => ({ ...CONFIGS, ...sendfileConfigs(true, adminPorts[id - 1]) });
-  const soak = new Soak(python, await newNodes(directory, configsOf));
+  const configsOf = async () => ({ ...CONFIGS, ...sendfileConfigs(true, await freePort()) });
+  const soak = new Soak(python, await threeNodes(context.directory, configsOf));
   try {
     await soak.start();
     for (let round = 0; round < ROUNDS; round++) {
@@ -159,11 +156,11 @@ export async function runSendfileSuite(context, python) {
     }
     context.report(`ok ${context.suite} slow readers (${await soak.finish()})`);
   } catch (error) {
-    for (const { nodeId, tail } of soak.nodes) console.log(`node ${nodeId}:\n${tail.join('\n')}`);
+    console.log(soak.cluster.logTails());
     for (const { program } of soak.readers) console.log(program.said.slice(-10).join('\n'));
     context.report(`FAILED ${context.suite} slow readers: ${error.message.replaceAll('\n', ' ')}`);
   } finally {
     for (const { program } of soak.readers) await program.kill();
-    for (const node of soak.nodes) if (node.isRunning) await node.kill();
+    await soak.cluster.killAll();
   }
 }

@@ -2,7 +2,7 @@
 // acquired or released records must be redelivered with the right delivery count. java/ShareClient.java has the steps
 // for each broker.
 import { join } from 'node:path';
-import { startTarget } from '../target.js';
+import { startTarget } from '../../../support/process/target.js';
 
 export const shareHandoverSuite = (javaProgram, configs) => ({
   name: 'share-handover',

@@ -1,37 +1,16 @@
 // Shares a remote tier between Odradek and Apache Kafka with Aiven's plug-in. Both get the same properties.
 // java/Tiered.java has the steps.
+
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { tieredConfigs } from '../../../support/kafka/tiered-configs.js';
+import { startTimeoutMs } from '../../../support/process/node.js';
+import { launcher } from '../../../support/process/odradek.js';
+import { startTarget } from '../../../support/process/target.js';
 import { until } from '../../../support/until.js';
 import { expectEqual, runCase, withCluster } from '../cluster/quorum.js';
 import { QuorumCluster } from '../cluster/quorum-cluster.js';
-import { launcher, startTarget, startTimeoutMs } from '../target.js';
-
-/** Returns the properties of a broker that tiers to a directory within seconds. */
-export function tieredConfigs(root, replicationFactor = 1) {
-  mkdirSync(root, { recursive: true });
-  const jars = join(process.env['CLIENTS_CACHE'], 'aiven-tiered-storage');
-  return {
-    'remote.log.storage.system.enable': 'true',
-    'remote.log.storage.manager.class.name': 'io.aiven.kafka.tieredstorage.RemoteStorageManager',
-    'remote.log.storage.manager.class.path': `${jars}/*`,
-    'remote.log.metadata.manager.listener.name': 'PLAINTEXT',
-    'rsm.config.chunk.size': '262144',
-    'rsm.config.key.prefix': 'cluster/',
-    'rsm.config.storage.backend.class':
-      'io.aiven.kafka.tieredstorage.storage.filesystem.FileSystemStorage',
-    'rsm.config.storage.root': root,
-    'rlmm.config.remote.log.metadata.topic.replication.factor': String(replicationFactor),
-    'rlmm.config.remote.log.metadata.topic.min.isr': '1',
-    'rlmm.config.remote.log.metadata.topic.num.partitions': '7',
-    'remote.log.manager.task.interval.ms': '500',
-    'log.retention.check.interval.ms': '500',
-    'log.initial.task.delay.ms': '500',
-    'transaction.state.log.num.partitions': '1',
-    'transaction.state.log.min.isr': '1',
-  };
-}
 
 const COMPRESSED = {
   'rsm.config.compression.enabled': 'true',
@@ -94,10 +73,9 @@ export async function runTieredHandoverSuite(context, javaProgram) {
         expectEqual('the compression of the last segment', manifests.at(-1).compression, true);
       });
     }
-    const environment = kind === 'kafka' ? { KAFKA_VERSION: context.kafkaVersion } : {};
     const server = await startTarget(kind, dataDir, {
       configs: { ...configs, ...more },
-      environment,
+      kafkaVersion: context.kafkaVersion,
     });
     context.server = server;
     const passed = await context.runProgram(
@@ -128,9 +106,9 @@ export async function runTieredMixedSuite(context, javaProgram) {
     await cluster.formatAll('--release-version', context.kafkaVersion);
     for (const node of [ours, theirs]) node.start();
     await until('both brokers', startTimeoutMs, async () => {
-      return (await cluster.tools.run('brokers', theirs.bootstrap).catch(() => '')) === '1 2';
+      return (await cluster.tools.run('brokers', theirs.target).catch(() => '')) === '1 2';
     });
-    const environment = { BOOTSTRAP: `127.0.0.1:${ours.ports.broker}` };
+    const environment = { BOOTSTRAP: ours.bootstrap };
     const passed = await context.runProgram(
       ...javaProgram('Tiered', 'mixed', ...MIXED_STEPS),
       environment,

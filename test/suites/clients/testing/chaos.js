@@ -2,9 +2,9 @@
 // seeds, and its corrected version must pass all ten.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
+import { launcher } from '../../../support/process/odradek.js';
 import { run } from '../../../support/run.js';
 import { runCase } from '../cluster/quorum.js';
-import { launcher } from '../target.js';
 import { mistakeSuites } from './mistakes.js';
 import { verdictSuites } from './verdicts.js';
 

@@ -2,7 +2,7 @@
 // 5 and Go's testing package, which each start and stop a broker process, and Node tests with an in-process broker.
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
-import { launcher } from '../target.js';
+import { launcher } from '../../../support/process/odradek.js';
 
 const TIMEOUT_MS = 180_000;
 

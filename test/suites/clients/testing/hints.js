@@ -1,11 +1,11 @@
 // Checks the hints of `odradek run` and of failure reports with the libraries that the unit tests lack.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
+import { Program } from '../../../support/process/program.js';
 import { root, run } from '../../../support/run.js';
 import { until } from '../../../support/until.js';
 import { runCase } from '../cluster/quorum.js';
 import { go, python } from '../installed.js';
-import { Program } from '../program.js';
 
 const KAFKAS_RESPONSES = ['--strict', '--short-waits'];
 const timeoutMs = 120_000;
@@ -60,7 +60,7 @@ async function checkSkips([client, [command, args], types]) {
   const topics = Object.fromEntries(groups.map((it) => [it, { records: [{ value: 'a' }] }]));
   const kafka = await startTestBroker({ topics });
   const environment = { BOOTSTRAP: kafka.bootstrapServers };
-  const program = new Program(client, [command, [...args, ...types]], environment, () => false);
+  const program = new Program(client, [command, [...args, ...types]], environment);
   try {
     // A report names three groups and counts the others.
     const skipCount = () => {

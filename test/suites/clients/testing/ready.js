@@ -1,9 +1,9 @@
 // Checks that a record which is produced after `group().ready()` reaches the group, for real clients that start at the
 // end of the log. Each program runs two members for each of its group types, on a topic with the group's name.
 
+import { Program } from '../../../support/process/program.js';
 import { until } from '../../../support/until.js';
 import { runCase } from '../cluster/quorum.js';
-import { Program } from '../program.js';
 
 const PARTITIONS = [0, 1, 2];
 const timeoutMs = 120_000;

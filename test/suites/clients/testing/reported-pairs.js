@@ -6,9 +6,9 @@
 // that some commit manually. A program's three ordinary tests pass in both versions. Its regression test, which runs only
 // with the argument `regression`, provokes the bug, and so proves that the versions differ.
 import assert from 'node:assert/strict';
+import { launcher } from '../../../support/process/odradek.js';
 import { run } from '../../../support/run.js';
 import { runCase } from '../cluster/quorum.js';
-import { launcher } from '../target.js';
 
 const TIMEOUT_MS = 180_000;
 const CHECK_TIMEOUT_MS = 900_000;

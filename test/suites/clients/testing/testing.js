@@ -1,9 +1,9 @@
 // Tests real clients while a broker from `odradek/testing` restores a snapshot and advances its clock. A consumer of
 // each client, each in its own group, must keep reading over its existing connections.
 
+import { Program } from '../../../support/process/program.js';
 import { until } from '../../../support/until.js';
 import { runCase } from '../cluster/quorum.js';
-import { Program } from '../program.js';
 
 const topic = 'flow';
 const partitions = [0, 1];

@@ -4,9 +4,9 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { launcher } from '../../../support/process/odradek.js';
 import { run } from '../../../support/run.js';
 import { runCase } from '../cluster/quorum.js';
-import { launcher } from '../target.js';
 import { reportedSuites } from './reported-pairs.js';
 
 const RUNS_MAX = 18;

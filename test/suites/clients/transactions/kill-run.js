@@ -6,10 +6,10 @@
 // prints `moved COUNT` as it makes progress. After a fatal client error it exits, and is restarted as by a supervisor.
 import { join } from 'node:path';
 import { freePort } from '../../../support/free-port.js';
+import { Program } from '../../../support/process/program.js';
+import { startTarget } from '../../../support/process/target.js';
 import { until } from '../../../support/until.js';
 import { connectKafkaJs, connectProducer } from '../groups/group-matrix.js';
-import { Program } from '../program.js';
-import { startTarget } from '../target.js';
 
 export const inputTopic = 'input';
 export const outputTopic = 'output';

@@ -4,10 +4,11 @@
 import { execFile } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { startTimeoutMs } from '../../../support/process/node.js';
+import { launcher } from '../../../support/process/odradek.js';
+import { Program } from '../../../support/process/program.js';
 import { until } from '../../../support/until.js';
 import { expectEqual, runCase } from '../cluster/quorum.js';
-import { Program } from '../program.js';
-import { launcher, startTimeoutMs } from '../target.js';
 import { group, KillRun, partitionCount } from './kill-run.js';
 import { checkCounts } from './streams.js';
 

@@ -1,6 +1,5 @@
 /** A standalone Connect worker in a process of its own, with a heap of 128 MB, beside a test broker. */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,6 +8,7 @@ import { startTestBroker, type TestBroker } from '../../../../src/testing/index.
 import { type RestClient, restClient } from '../../../connect/worker/herder/test-worker.ts';
 import { createTopicOverTcp } from '../../../support/create-topic.ts';
 import { freePort } from '../../../support/free-port.js';
+import { Child } from '../../../support/process/child.js';
 import { findProgram, root } from '../../../support/run.js';
 import { TcpClient } from '../../../support/tcp-client.ts';
 import { untilSucceeds } from '../../../support/until.js';
@@ -30,7 +30,7 @@ export class WorkerProcess {
   /** The log of all processes since it was last cleared. */
   output = '';
   readonly #configs = new Map<string, Config>();
-  #child!: ChildProcess;
+  #child!: Child;
 
   private constructor(kafka: TestBroker) {
     this.kafka = kafka;
@@ -63,7 +63,7 @@ export class WorkerProcess {
       join(root, 'bin', 'odradek.js'),
       ...args,
     ];
-    this.#child = spawn(program!, words, {
+    this.#child = new Child(program!, words, {
       cwd: this.directory,
       env: {
         ...process.env,
@@ -72,20 +72,18 @@ export class WorkerProcess {
       },
       // The worker gets a process group of its own, so that `kill` ends its child process at the same instant.
       detached: true,
+      onLine: (line) => {
+        this.output += `${line}\n`;
+        return true;
+      },
     });
-    process.once('exit', this.#killGroup);
-    for (const stream of [this.#child.stdout!, this.#child.stderr!])
-      stream.on('data', (text) => (this.output += text));
     this.api = restClient(`127.0.0.1:${port}`);
     await untilSucceeds('the worker', TIMEOUT_MS, () => this.api.get('/connectors'));
     for (const name of this.#configs.keys()) await this.configure(name, {});
   }
 
   async kill(): Promise<void> {
-    process.off('exit', this.#killGroup);
-    if (this.#child.exitCode !== null || this.#child.signalCode !== null) return;
-    this.#killGroup();
-    await once(this.#child, 'exit');
+    await this.#child.kill();
   }
 
   /** Creates a connector, or changes some of its settings. */
@@ -115,6 +113,4 @@ export class WorkerProcess {
     await this.kafka.stop();
     rmSync(this.directory, { recursive: true, force: true });
   }
-
-  readonly #killGroup = (): void => void process.kill(-this.#child.pid!, 'SIGKILL');
 }

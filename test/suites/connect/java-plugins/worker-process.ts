@@ -1,14 +1,15 @@
 /** Runs Odradek's distributed worker or Apache Kafka's as a process, from the same properties file. */
-import { execFileSync, spawnSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+
+import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, onTestFailed, onTestFinished } from 'vitest';
 import { describeProcess } from '../../../../src/platform/process/process-table.ts';
 import { type RestClient, restClient } from '../../../connect/worker/herder/test-worker.ts';
 import { descendantsOf } from '../../../support/descendants.js';
 import { freePort } from '../../../support/free-port.js';
+import { kafkaJava } from '../../../support/kafka/java.js';
 import { CONNECT_KAFKA } from '../../../support/kafka-releases.js';
-import { root } from '../../../support/run.js';
+import { writeProperties } from '../../../support/properties.js';
 import { ServerProcess } from '../servers/server-process.ts';
 import { CACHE, ODRADEK, QUICK_JVM } from './install.ts';
 
@@ -27,7 +28,6 @@ export type WorkerProcess = RestClient & {
   processIds(): Promise<{ jvm: number; worker: number }>;
 };
 
-const JAVA_FOLDER = join(root, 'test/support/kafka');
 const JSON_CONVERTER = 'org.apache.kafka.connect.json.JsonConverter';
 
 /** The worker ends with the test. */
@@ -37,14 +37,16 @@ export async function startWorkerProcess(first: Kind, settings: object): Promise
   onTestFailed(() => console.log(server.output));
   const rest = restClient(`127.0.0.1:${await freePort()}`);
   const file = join(server.directory, 'worker.properties');
-  writeProperties(file, { listeners: rest.url, ...settings });
+  writeProperties(file, propertiesWith({ listeners: rest.url, ...settings }));
   const start = async (kind: Kind) => {
     await server.stop();
-    const [command, ...args] =
-      kind === 'kafka' ? kafkaCommand() : [process.execPath, ODRADEK, 'connect-distributed'];
+    const [command, args] =
+      kind === 'kafka'
+        ? kafkaJava(CONNECT_KAFKA, QUICK_JVM)('org.apache.kafka.connect.cli.ConnectDistributed')
+        : [process.execPath, [ODRADEK, 'connect-distributed']];
     const probe = async () => expect((await rest.send('GET', '/health')).status).toBe(200);
     await server.start({
-      command: command!,
+      command,
       args: [...args, file],
       env: CACHE,
       probe,
@@ -104,8 +106,8 @@ export async function waitForExit(id: number): Promise<void> {
   await expect.poll(async () => (await describeProcess(id))?.commandLine ?? '').toBe('');
 }
 
-function writeProperties(file: string, settings: object): void {
-  const properties = {
+function propertiesWith(settings: object): object {
+  return {
     'group.id': 'connect-cluster',
     ...Object.fromEntries(
       ['config', 'offset', 'status'].flatMap((it) => [
@@ -122,15 +124,4 @@ function writeProperties(file: string, settings: object): void {
     'odradek.java.options': QUICK_JVM.join(' '),
     ...settings,
   };
-  const lines = Object.entries(properties).map(([name, value]) => `${name}=${value}\n`);
-  writeFileSync(file, lines.join(''));
-}
-
-function kafkaCommand(): string[] {
-  const env = { ...process.env, KAFKA_VERSION: CONNECT_KAFKA };
-  const jars = execFileSync('bash', [join(JAVA_FOLDER, 'kafka.sh'), 'jars'], { env });
-  return [
-    ...['java', ...QUICK_JVM, `-Dlog4j2.configurationFile=${join(JAVA_FOLDER, 'log4j2.yaml')}`],
-    ...['-cp', String(jars).trim(), 'org.apache.kafka.connect.cli.ConnectDistributed'],
-  ];
 }

@@ -1,16 +1,15 @@
 /** Runs a server for a suite: in a temporary directory, on free ports of 127.0.0.1, and no longer than this process. */
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
+
+import { spawnSync } from 'node:child_process';
 import { chownSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Child } from '../../../support/process/child.js';
 import { findProgram } from '../../../support/run.js';
-import { until } from '../../../support/until.js';
 import { isRoot } from './install.js';
 
 /** OpenSearch needs several minutes on an overloaded machine. */
 const START_TIMEOUT_MS = 600_000;
-const OUTPUT_KEPT = 8000;
 /** The user `nobody`, for servers that refuse to run as root. */
 const NOBODY = 65_534;
 
@@ -27,10 +26,8 @@ type Launch = {
 /** A server's directory and process. `stop` keeps the directory, so that `start` can simulate the end of an outage. */
 export class ServerProcess {
   readonly directory: string;
-  /** The end of what the server has printed. */
-  output = '';
   private readonly user: { uid?: number; gid?: number };
-  private running: { child: ChildProcess; kill(): void } | null = null;
+  private process: Child | null = null;
 
   /** With `unprivileged`, root runs the server's programs as `nobody`, who then owns the directory. */
   constructor(name: string, { unprivileged = false }: { unprivileged?: boolean } = {}) {
@@ -55,52 +52,43 @@ export class ServerProcess {
     // setpriv makes Linux stop the server even if this process is killed.
     const guard = findProgram('setpriv') ? ['setpriv', '--pdeathsig', stopSignal] : [];
     const [program, ...words] = [...guard, command, ...args];
-    const child = spawn(program!, words, {
+    this.process = new Child(program!, words, {
       ...this.user,
       cwd: this.directory,
       env: { ...process.env, ...env },
       stdio: ['ignore', 'pipe', 'pipe'],
+      killSignal: stopSignal,
+      endEvent: 'exit',
     });
-    const keep = (text: unknown): void => {
-      this.output = `${this.output}${text}`.slice(-OUTPUT_KEPT);
-    };
-    child.on('error', keep);
-    for (const stream of [child.stdout, child.stderr]) stream.on('data', keep);
-    const kill = (): void => void child.kill(stopSignal);
-    process.once('exit', kill);
-    this.running = { child, kill };
-
     let lastError: unknown;
     const isUp = async (): Promise<boolean> => {
       try {
         await probe();
         return true;
       } catch (error) {
-        if (!isAlive(child)) throw error;
         lastError = error;
         return false;
       }
     };
     try {
-      await until(() => `${command} (${lastError})`, START_TIMEOUT_MS, isUp, 50);
+      await this.process.until(command, isUp, START_TIMEOUT_MS, 50);
     } catch (cause) {
       await this.close();
-      throw new Error(`${command} did not start:\n${this.output}`, { cause });
+      throw new Error(`${command} did not start (${lastError}):\n${this.output}`, { cause });
     }
   }
 
   get pid(): number {
-    return this.running!.child.pid!;
+    return this.process!.pid;
+  }
+
+  /** The end of what the latest process has printed. */
+  get output(): string {
+    return this.process?.tail(100) ?? '';
   }
 
   async stop(): Promise<void> {
-    if (this.running === null) return;
-    const { child, kill } = this.running;
-    this.running = null;
-    process.off('exit', kill);
-    if (!isAlive(child)) return;
-    kill();
-    await once(child, 'exit');
+    await this.process?.stop(this.process.killSignal);
   }
 
   /** Stops the server and deletes its directory. */
@@ -108,8 +96,4 @@ export class ServerProcess {
     await this.stop();
     rmSync(this.directory, { recursive: true, force: true, maxRetries: 5 });
   }
-}
-
-function isAlive(child: ChildProcess): boolean {
-  return child.exitCode === null && child.signalCode === null;
 }

@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { findFreePorts } from '../../../../dist/platform/net/free-ports.js';
+import { freePorts } from '../../../support/free-port.js';
 import { ENVIRONMENT, startBroker, usualLauncher } from '../broker.js';
 import { residentMegabytes } from '../machine.js';
 
@@ -66,7 +66,7 @@ async function measureKafka(directory) {
 
 async function measureStack(cwd) {
   mkdirSync(cwd, { recursive: true });
-  writeFileSync(join(cwd, 'compose.yaml'), composeFile(await findFreePorts('localhost', 3)));
+  writeFileSync(join(cwd, 'compose.yaml'), composeFile(await freePorts(3)));
   const startMs = performance.now();
   const args = [usualLauncher, 'start', '--compose', '--with-stdin', '--log-level', 'warn'];
   const child = spawn(process.execPath, args, {

@@ -1,7 +1,9 @@
 // Measures scaling across cores: `odradek start --brokers N` with 1, 2 and 4 brokers, and the clients on the same
 // machine. It reports the total throughput and the utilization of the busiest event loop. At 100 % that loop is the
 // bottleneck, and only another broker on a free core helps.
+
 import { availableParallelism } from 'node:os';
+import { SERVING } from '../../../support/process/child.js';
 import { usualLauncher } from '../broker.js';
 import { runLoad } from '../load.js';
 import { childrenOf, exactCpuSeconds, loopSeconds } from '../machine.js';
@@ -11,7 +13,6 @@ import { WireClient } from '../wire.js';
 const BROKERS = [1, 2, 4];
 const PARTITIONS = 12;
 const CLIENTS = 2;
-const SERVING = /^odradek: serving on (\S+)/;
 
 function sumOf(pids, secondsOf) {
   return pids.reduce((sum, pid) => sum + secondsOf(pid), 0);

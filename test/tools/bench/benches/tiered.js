@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { tieredConfigs } from '../../../suites/clients/storage/tiered.js';
+import { tieredConfigs } from '../../../support/kafka/tiered-configs.js';
 import { until } from '../../../support/until.js';
 import { runLoad } from '../load.js';
 import { WireClient } from '../wire.js';

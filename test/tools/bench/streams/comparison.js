@@ -1,19 +1,15 @@
 // Compares `odradek/streams` with Java's Kafka Streams on the same Odradek broker. "Apache Kafka" means the library
 // here.
+
 import { mkdirSync, rmSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Admin } from '../../../../dist/client/admin/admin.js';
-import { Program } from '../../../suites/clients/program.js';
-import {
-  Cluster,
-  createTopics,
-  kafkaScript,
-  produce,
-  run as runCommand,
-  TIMEOUT_MS,
-} from '../../../suites/streams/cluster.js';
+import { Cluster, createTopics, produce, TIMEOUT_MS } from '../../../suites/streams/cluster.js';
+import { kafkaJars } from '../../../support/kafka/java.js';
+import { Program } from '../../../support/process/program.js';
+import { run as runCommand } from '../../../support/run.js';
 import { until } from '../../../support/until.js';
 import { cpuSeconds, peakMegabytes, resetPeakMemory, writtenBytes } from '../machine.js';
 import { median } from '../median.js';
@@ -208,7 +204,7 @@ function totalsText(costsByKind, sizes, isOnDisk) {
 
 /** Compiles the Java programs, and returns their class path. */
 async function compileJava(directory) {
-  const jars = (await runCommand('bash', [kafkaScript, 'jars'])).stdout.trim();
+  const jars = kafkaJars();
   const copy = ['dependency:copy', `-Dartifact=${ROCKSDB}`, `-DoutputDirectory=${directory}`];
   await runCommand('mvn', ['-B', '-q', ...copy]);
   const sources = ['Pipeline', 'Rounds', 'State'].map((name) => join(programs, `${name}.java`));

@@ -1,0 +1,7 @@
+import type { Node } from './node.js';
+
+export function startTarget(
+  kind: 'odradek' | 'kafka',
+  dataDir: string,
+  options?: { readonly configs?: object },
+): Promise<Node>;
