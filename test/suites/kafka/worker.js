@@ -1,13 +1,12 @@
-/** The JVMs that run the tests. Each has a range of ports and, for Odradek, a Node process that runs its nodes. */
+/** The JVMs that run the tests. Each has ports of its own and, for Odradek, a Node process that runs its nodes. */
 import { spawn } from 'node:child_process';
 import { closeSync, mkdirSync, openSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { freePorts } from '../../support/free-port.js';
 import { run, temporaryDirectory } from '../../support/run.js';
 
 const here = import.meta.dirname;
-/** The workers' ports are below those of test/support/free-port.js, and below Kafka's default port. */
-const FIRST_PORT = 4000;
 const PORTS_PER_WORKER = 300;
 export const WORKERS_MAX = 16;
 /** The limit for a method with all its parameters. It only catches hangs. */
@@ -38,6 +37,7 @@ const JVM_OPTIONS = [
 
 export class Worker {
   #jvm = null;
+  #ports = null;
 
   constructor(index, { target, logs }) {
     Object.assign(this, { index, target, logs });
@@ -46,6 +46,7 @@ export class Worker {
   /** @returns {Promise<Outcome>} */
   async run(name, classPath, logDirectory) {
     if (this.#jvm?.classPath !== classPath) this.stop();
+    this.#ports ??= await freePorts(PORTS_PER_WORKER);
     this.#jvm ??= this.#start(classPath);
     const { child, lines } = this.#jvm;
     child.stdin.write(`${JSON.stringify({ name, logDirectory })}\n`);
@@ -77,11 +78,7 @@ export class Worker {
   #start(classPath) {
     mkdirSync(this.logs, { recursive: true });
     const cwd = temporaryDirectory('worker');
-    const properties = [
-      `-Djava.io.tmpdir=${cwd}`,
-      `-Dharness.ports.first=${FIRST_PORT + this.index * PORTS_PER_WORKER}`,
-      `-Dharness.ports.count=${PORTS_PER_WORKER}`,
-    ];
+    const properties = [`-Djava.io.tmpdir=${cwd}`, `-Dharness.ports=${this.#ports.join()}`];
     const host = this.target === 'odradek' ? [process.execPath, join(here, 'node-host.js')] : [];
     const args = [...JVM_OPTIONS, ...properties, '-cp', classPath, 'odradek.kafka.Worker', ...host];
     const log = openSync(this.#logFile, 'a');

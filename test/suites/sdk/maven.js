@@ -22,7 +22,7 @@ export function springJar({ release, version }) {
 /** Runs Maven. A project refers to the installed jars with the version `${odradek.version}`. */
 export function maven(workspace, args, options) {
   const common = ['--batch-mode', '--no-transfer-progress', `-Dodradek.version=${VERSION}`];
-  return workspace.run('mvn', [...common, ...args], { ...options, env: QUICK_JVM });
+  return workspace.run('mvn', [...common, ...args], { env: QUICK_JVM, ...options });
 }
 
 /** Installs a jar as the manual says, once. It is removed at exit. */

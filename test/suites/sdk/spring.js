@@ -1,8 +1,10 @@
 // The Spring jar: a project whose tests use `@EmbeddedKafka` switches to Odradek by a change to its build file alone.
+
 import assert from 'node:assert/strict';
 import { copyFileSync, cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, delimiter, join } from 'node:path';
 import { root } from '../../../config/release/files.js';
+import { freePorts } from '../../support/free-port.js';
 import { installFromCondaForge } from '../connect/servers/install.js';
 import { installJar, maven, passedTests, platformJar, QUICK_JVM, springJar } from './maven.js';
 
@@ -34,10 +36,15 @@ export function project(workspace, boot, [tests, main] = FOLDERS) {
   return cwd;
 }
 
+/** ConstructedBrokerTest needs ports that it knows in advance. */
+async function testEnvironment() {
+  return { ...QUICK_JVM, RESERVED_PORTS: (await freePorts(3)).join() };
+}
+
 export async function mavenIn(workspace, cwd, args) {
   await installJar(workspace, 'odradek-junit', platformJar(workspace));
   await installJar(workspace, 'odradek-spring', springJar(workspace));
-  return maven(workspace, args, { cwd });
+  return maven(workspace, args, { cwd, env: await testEnvironment() });
 }
 
 async function testWithMaven(workspace, boot, excluded = []) {
@@ -66,7 +73,7 @@ async function testWithGradle(workspace, boot) {
   const gradle = join(installFromCondaForge('gradle=9', 'openjdk=21'), 'bin/gradle');
   const properties = [`-PbootVersion=${boot}`, `-PbootStarter=${starterOf(boot)}`];
   const args = ['--no-daemon', '--console=plain', ...properties, 'test'];
-  const output = await workspace.run(gradle, args, { cwd, env: QUICK_JVM });
+  const output = await workspace.run(gradle, args, { cwd, env: await testEnvironment() });
   assertOnlyOdradek(output, UNCHANGED_BROKERS - 1);
   return output.match(/ PASSED$/gm).length;
 }

@@ -1,4 +1,5 @@
 /** OAUTHBEARER over real sockets, with signed tokens whose JWKS is in a file or at the issuer's URL. */
+
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -10,6 +11,7 @@ import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { TokenVerifier } from '../../../../src/broker/runtime/oauthbearer/token-verifier.ts';
 import { type Broker, startBroker } from '../../../../src/index.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
+import { freePort } from '../../../support/free-port.js';
 import { TcpClient } from '../../../support/tcp-client.ts';
 
 const PREFIX = 'listener.name.sasl_plaintext.oauthbearer.';
@@ -190,9 +192,7 @@ describe('a signed token', () => {
     issuer = createServer((_request, response) => {
       response.end(JSON.stringify({ keys: [old.jwk] }));
     });
-    await new Promise<void>((resolve) => issuer!.listen(0, '127.0.0.1', resolve));
-    const { port } = issuer.address() as AddressInfo;
-    await new Promise((resolve) => issuer!.close(resolve));
+    const port = await freePort();
     await start(`http://127.0.0.1:${port}/keys`);
     const shown = show(await sign(old));
     issuer.listen(port, '127.0.0.1');

@@ -11,10 +11,9 @@ import java.util.stream.Stream;
 import scala.collection.immutable.Seq;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** Hands out free loopback ports from this worker's range, and refuses connections to every other address. */
+/** Hands out the loopback ports that worker.js has reserved, and refuses connections to every other address. */
 public final class Ports {
-    private static final int FIRST = Integer.getInteger("harness.ports.first");
-    private static final int COUNT = Integer.getInteger("harness.ports.count");
+    private static final String[] RESERVED = System.getProperty("harness.ports").split(",");
     private static final Set<Integer> HANDED_OUT = ConcurrentHashMap.newKeySet();
     private static int cursor;
 
@@ -22,8 +21,8 @@ public final class Ports {
     }
 
     public static synchronized int next() {
-        for (int tried = 0; tried < COUNT; tried++) {
-            int port = FIRST + cursor++ % COUNT;
+        for (int tried = 0; tried < RESERVED.length; tried++) {
+            int port = Integer.parseInt(RESERVED[cursor++ % RESERVED.length]);
             if (isFree(port)) {
                 HANDED_OUT.add(port);
                 NodeHost.allow(port);
@@ -31,7 +30,7 @@ public final class Ports {
             }
             HANDED_OUT.remove(port);
         }
-        throw new IllegalStateException("no free port from " + FIRST);
+        throw new IllegalStateException("all ports of this worker are in use");
     }
 
     public static Seq<Integer> next(int count) {

@@ -122,15 +122,9 @@ class ConstructedBrokerTest {
         return type.getName().contains("Kraft");
     }
 
-    private static int[] freePorts(int count) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        while (sockets.size() < count) {
-            sockets.add(listen(0));
-        }
-        for (ServerSocket socket : sockets) {
-            socket.close();
-        }
-        return sockets.stream().mapToInt(ServerSocket::getLocalPort).toArray();
+    /** Returns ports that the suite has reserved for this run. */
+    private static int[] freePorts(int count) {
+        return Stream.of(System.getenv("RESERVED_PORTS").split(",")).limit(count).mapToInt(Integer::parseInt).toArray();
     }
 
     private static ServerSocket listen(int port) throws IOException {
