@@ -176,6 +176,32 @@ it.each<[string, Script, Record<string, unknown>, number, string]>([
   expect(await judge(script, options)).toMatchObject({ status, text: expect.stringContaining(text) });
 });
 
+const isLateAck = ({ form }: ChaosPlan): boolean => form?.copiedTopics?.length === 0;
+
+it.each<[string, Result]>([
+  ['has committed its input', fails],
+  ['has nothing more to commit', STALLS],
+  ['has not rejoined yet', NEVER_REJOINS],
+])(
+  'a test that misses a result before its acknowledgement blames no group that %s',
+  async (_, missed) => {
+    const { status, text } = await judge((it) =>
+      it.form?.timing === 'heldAck' ? missed : isLateAck(it) && fails,
+    );
+    expect(text).toContain(
+      "also fails if its input's acknowledgement is merely late; trying again",
+    );
+    expect([status, text]).toEqual([0, expect.stringContaining('covered 12 of 12')]);
+  },
+);
+
+it('finds a stuck consumer of such a test with a fault that holds no acknowledgement', async () => {
+  const { text } = await judge((it) =>
+    isRepeat(it) && !isLateAck(it) ? NEVER_REJOINS : isLateAck(it) && fails,
+  );
+  expect(text).toMatch(/merely late; trying again at a heartbeat.*RISK consumerStuck/s);
+});
+
 it('does not mention a group that ends one record behind if another has caught up', async () => {
   const { text } = await judge(never, { readers: [ONE_BEHIND, readerOf('orders', 'mail')] });
   expect(text).not.toContain('commitBehind');

@@ -13,7 +13,13 @@ import type { Membership } from '../../faults/events/event-targets.ts';
 import type { FaultRule } from '../../faults/fault-rule.ts';
 import { partitionsOf, type SeenRequest } from '../../faults/seen-request.ts';
 import type { ApplicationPlan } from '../../verdict/faults/chaos-kinds.ts';
-import { STALL_MS, scopeOf, type Timing, timingOf } from '../../verdict/faults/fault.ts';
+import {
+  ACK_MS_MAX,
+  STALL_MS,
+  scopeOf,
+  type Timing,
+  timingOf,
+} from '../../verdict/faults/fault.ts';
 import { ApplicationChaos } from './application-chaos.ts';
 
 /** A fault that begins at a later request delays the member's responses until the heartbeat instead. */
@@ -37,9 +43,8 @@ const CLASSIC_HEARTBEAT_MS = 3100;
 const CONSUMER_HEARTBEAT_MS = 5100;
 /** The time that a handler gets to take its records before the rebalance. */
 const HANDLING_MS = 100;
-/** How long an acknowledgement waits for a consumer, and in all. kafka-go gives up after 10 s. */
+/** How long an acknowledgement waits for a consumer. */
 const ACK_WITHOUT_READER_MS = 1500;
-const ACK_MS_MAX = 7000;
 /** A pending fetch delays a rejoin, by up to 10 s in kafka-go. */
 const SHORT_FETCH_MS = 30;
 const RECOVERY_POLL_MS = 200;

@@ -50,6 +50,7 @@ const FAILURE_REMARKS: Readonly<Partial<Record<Reason, string>>> = {
   uncommitted: ', but nothing shows a lost record',
   fixedCount: ', perhaps because the test takes a fixed number of records',
   impatient: ', but the delay or the rebalance alone can explain that',
+  lateAck: ", but it also fails if its input's acknowledgement is merely late",
   stuck: ', which a valid record in its place does not explain',
   noRecovery: ', although it waits 15 s for late records',
   shortWait: ', and the group stopped committing, but the tests do not wait 15 s for it',

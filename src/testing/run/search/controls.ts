@@ -1,6 +1,14 @@
 /** Makes the further runs that the verdict table asks for, until it can say whether a failure is the application's. */
 import { assert } from '../../../base/assert.ts';
-import { BATCH_MS, controlsOf, type Fault, scopeOf, timingOf } from '../../verdict/faults/fault.ts';
+import {
+  ACK_MS_MAX,
+  BATCH_MS,
+  controlsOf,
+  type Fault,
+  STALL_MS,
+  scopeOf,
+  timingOf,
+} from '../../verdict/faults/fault.ts';
 import type { Facts } from '../../verdict/judge/facts.ts';
 import { judge, type Reason, type Row } from '../../verdict/judge/table.ts';
 import { hasArrived, hasCommandFailed, type Trial } from '../../verdict/judge/trial.ts';
@@ -26,7 +34,10 @@ export async function runControls(fault: Fault, failed: Trial, run: RunControl):
     // A mere delay cannot tell a repeat that has broken the handler from a failed commit that has.
     if (control.type === 'withhold' && faults.some((it) => it.mayHaveStopped)) break;
     const trial = await run(control);
-    if (!hasCommandFailed(trial)) return { control: 'passed' };
+    if (!hasCommandFailed(trial))
+      return control.type === 'withhold'
+        ? runLateAck(fault, control.durationMs, run)
+        : { control: 'passed' };
     // A test may count the valid record. Its group has shown all the same that it commits what it handles.
     if (control.type === 'insert' && trial.faults.some((it) => it.reach === 'committed'))
       return { control: 'passed' };
@@ -34,6 +45,23 @@ export async function runControls(fault: Fault, failed: Trial, run: RunControl):
     if (!hasArrived(trial)) break;
   }
   return { control: 'failed' };
+}
+
+/** The broker cannot see how long a test waits. A test that passes with records this late has waited long enough. */
+export async function runStallControls(fault: Fault, run: RunControl): Promise<Facts> {
+  const trial = await run({ type: 'withhold', durationMs: STALL_MS });
+  return hasCommandFailed(trial) ? { control: 'failed' } : runLateAck(fault, STALL_MS, run);
+}
+
+/**
+ * Completes a control that has withheld records for `withheldMs`. A held acknowledgement also lets the result overtake it,
+ * and a test that starts to listen only when its write has returned then misses the result of a healthy consumer.
+ */
+async function runLateAck(fault: Fault, withheldMs: number, run: RunControl): Promise<Facts> {
+  if (timingOf(fault) !== 'heldAck') return { control: 'passed' };
+  const ackDelayMs = Math.min(withheldMs, ACK_MS_MAX);
+  const trial = await run({ type: 'copy', topics: [], ackDelayMs, ...scopeOf(fault) });
+  return { control: hasCommandFailed(trial) ? 'lateAck' : 'passed' };
 }
 
 /** Returns whether the command fails if its records merely arrive in two batches. */

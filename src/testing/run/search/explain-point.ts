@@ -1,6 +1,6 @@
 /** Finds out whether the application is to blame for a run that has failed at one point of a check. */
 
-import { type Fault, STALL_MS } from '../../verdict/faults/fault.ts';
+import type { Fault } from '../../verdict/faults/fault.ts';
 import type { AuditFinding } from '../../verdict/findings/report-types.ts';
 import {
   findCopiedOutputs,
@@ -26,7 +26,13 @@ import { failedCommandFinding, stalledFinding } from '../../verdict/rules/compar
 import type { Attempt } from '../../verdict/search/point-queue.ts';
 import { readerSites } from '../../verdict/search/points.ts';
 import { failureDetail } from '../report/check-text.ts';
-import { dependsOnBatches, explainFailure, runControls, toleratesCopies } from './controls.ts';
+import {
+  dependsOnBatches,
+  explainFailure,
+  runControls,
+  runStallControls,
+  toleratesCopies,
+} from './controls.ts';
 import type { Runs, Site, Step } from './runs.ts';
 
 type Explanation = {
@@ -66,11 +72,9 @@ export async function explainPoint(
       return { sign: isCleared ? signBesideCopies(runs, point, form, trial) : 'copies' };
     },
     runControls: () => runControls(form, trial, at(delayed)),
-    // The broker cannot see how long a test waits. A test that passes with such late records has waited long enough.
     withholdLong: async () => {
       isStall = true;
-      const control = await at(points)({ type: 'withhold', durationMs: STALL_MS });
-      return { subject: 'stall', control: hasCommandFailed(control) ? 'failed' : 'passed' };
+      return { subject: 'stall', ...(await runStallControls(form, at(points))) };
     },
     runAgain: async () => {
       const again = await run({ chaos: { fault: form, sites: points }, isShown: true });

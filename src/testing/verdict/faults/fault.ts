@@ -21,6 +21,9 @@ export type Timing = (typeof TIMINGS)[number];
 /** Longer than the usual time for which a batch collects records, and shorter than most tests wait for another. */
 export const BATCH_MS = 1500;
 
+/** How long `heldAck` holds an acknowledgement at most. kafka-go gives up after 10 s. */
+export const ACK_MS_MAX = 7000;
+
 /** A test that waits 15 s for a result passes if its records are this late. A consumer that takes longer is stuck. */
 export const STALL_MS = 14_000;
 
@@ -92,7 +95,7 @@ export type Fault =
   | ({ readonly type: 'withhold'; readonly durationMs: number } & Scope)
   /** A control: the newest record arrives this long after the others. */
   | ({ readonly type: 'split'; readonly delayMs: number } & Scope)
-  /** A control: the output in `topics` is stored twice, and the acknowledgement of the input is delayed. */
+  /** A control: the output in `topics` is stored twice, if any, and the acknowledgement of the input is delayed. */
   | ({
       readonly type: 'copy';
       readonly topics: readonly string[];

@@ -60,12 +60,14 @@ type AllFacts = {
     | 'failedAtOnce'
     | 'none';
   /**
-   * What further runs have shown. The fault's controls have `failed` or `passed`. The failure was then `unrepeated` or
-   * `repeated`. A control that only splits a batch has then failed (`batches`), or was no excuse (`confirmed`).
+   * What further runs have shown. The fault's controls have `failed` or `passed`, or only the one that delays the
+   * input's acknowledgement has failed (`lateAck`). The failure was then `unrepeated` or `repeated`. A control that only
+   * splits a batch has then failed (`batches`), or was no excuse (`confirmed`).
    */
   readonly control:
     | 'untried'
     | 'failed'
+    | 'lateAck'
     | 'passed'
     | 'unrepeated'
     | 'repeated'
@@ -129,7 +131,16 @@ export const FACTS: { readonly [Name in FactName]: readonly FactValue<Name>[] } 
     'failedAtOnce',
     'none',
   ],
-  control: ['untried', 'failed', 'passed', 'unrepeated', 'repeated', 'batches', 'confirmed'],
+  control: [
+    'untried',
+    'failed',
+    'lateAck',
+    'passed',
+    'unrepeated',
+    'repeated',
+    'batches',
+    'confirmed',
+  ],
   role: ['handler', 'observer', 'feeder', 'source', 'unknown'],
   retried: YES_NO,
   fate: ['known', 'unknown', 'reported'],

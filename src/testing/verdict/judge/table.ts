@@ -24,7 +24,7 @@ export type Verdict = 'pass' | 'fail' | 'note' | 'inconclusive' | 'unprovable' |
 export type Reason =
   | 'proved' | 'harmless' | 'imposed' | 'notPromised'
   | 'allowed' | 'explain'
-  | 'capped' | 'copies' | 'uncommitted' | 'fixedCount' | 'impatient' | 'unrepeated' | 'observer' | 'batches'
+  | 'capped' | 'copies' | 'uncommitted' | 'fixedCount' | 'impatient' | 'lateAck' | 'unrepeated' | 'observer' | 'batches'
   | 'stuck' | 'movedOn' | 'failedAtOnce' | 'noCommits' | 'shortWait' | 'noRecovery'
   | 'runControls' | 'runAgain' | 'splitBatch' | 'copyOutput' | 'starveInput' | 'withholdLong'
   | 'notReached' | 'retried' | 'unhandled' | 'partial' | 'inputCommitted' | 'unknownFate'
@@ -69,7 +69,8 @@ const MISSED = ['none', 'begun'] as const;
 const REACHED = ['fetched', 'partial', 'arrived'] as const;
 const BROKEN = ['failed', 'stalled'] as const;
 const NO_FINDING = except('sign', 'finding');
-const CLEARED = except('control', 'untried', 'failed');
+const UNCLEARED = ['failed', 'lateAck'] as const;
+const CLEARED = except('control', 'untried', ...UNCLEARED);
 const AGAIN = ['repeated', 'batches', 'confirmed'] as const;
 const NO_OBSERVER = except('role', 'observer');
 const EXPLAINED = [...REJOINS, 'badRecord'] as const;
@@ -165,6 +166,7 @@ export const VERDICT_TABLE: readonly Row[] = [
     ['*',     REACHED, 'outputCopies', '*',         '*',         'open',         'copyOutput'],
     ['*',     REACHED, 'fixedCount',  '*',          '*',         'inconclusive', 'fixedCount'],
     ['*',     REACHED, 'none',        'untried',    '*',         'open',         'runControls'],
+    ['*',     REACHED, 'none',        'lateAck',    '*',         'inconclusive', 'lateAck'],
     // Seeds repeat only their worst failure, after its reduction.
     ['seeds', REACHED, 'none',        CLEARED,      '*',         'fail',         'proved'],
     [CHECK,   REACHED, 'none',        'passed',     '*',         'open',         'runAgain'],
@@ -178,7 +180,7 @@ export const VERDICT_TABLE: readonly Row[] = [
     ['*',     REACHED, 'movedOn',     '*',          '*',         'unprovable',   'movedOn'],
     ['*',     REACHED, 'failedAtOnce', '*',         '*',         'unprovable',   'failedAtOnce'],
     ['*',     REACHED, 'stuck',       'untried',    '*',         'open',         'runControls'],
-    ['*',     REACHED, 'stuck',       'failed',     '*',         'unprovable',   'noCommits'],
+    ['*',     REACHED, 'stuck',       UNCLEARED,    '*',         'unprovable',   'noCommits'],
     ['*',     REACHED, 'stuck',       'passed',     '*',         'open',         'runAgain'],
     ['*',     REACHED, 'stuck',       'unrepeated', '*',         'inconclusive', 'unrepeated'],
     ['*',     REACHED, 'stuck',       AGAIN,        'observer',  'note',         'observer'],
@@ -201,6 +203,7 @@ export const VERDICT_TABLE: readonly Row[] = [
   ...rows({ subject: 'stall' },
     ['control',             'role'], [
     [['untried', 'failed'], '*',         'inconclusive', 'shortWait'],
+    ['lateAck',             '*',         'inconclusive', 'lateAck'],
     ['passed',              '*',         'open',         'runAgain'],
     ['unrepeated',          '*',         'inconclusive', 'unrepeated'],
     [AGAIN,                 'observer',  'note',         'observer'],

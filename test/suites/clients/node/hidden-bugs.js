@@ -1,7 +1,19 @@
 // The kafkajs programs of HIDDEN in ../testing/reported-pairs.js. Usage: hidden-bugs.js NAME VERSION [regression]
 import assert from 'node:assert/strict';
+import { EventEmitter, once } from 'node:events';
 import { after } from 'node:test';
-import { consume, isBuggy, kafka, name, runTests, send, until, version } from './pair-support.js';
+import { setTimeout as sleep } from 'node:timers/promises';
+import {
+  consume,
+  isBuggy,
+  kafka,
+  name,
+  PATIENCE_MS,
+  runTests,
+  send,
+  until,
+  version,
+} from './pair-support.js';
 
 const cleanups = [];
 /** In place of a test's context, this keeps a client running until the file's last test has ended. */
@@ -118,6 +130,45 @@ async function chargeAndBill() {
   };
 }
 
+/**
+ * The bug: a repeated payment is added again. The corrected version skips it without a commit. The test listens for a
+ * result only when its write has returned, and sends the next payment only when it has seen that result.
+ */
+async function awaitedEvent() {
+  const databaseMs = 500;
+  const ledger = new EventEmitter();
+  const seen = new Set();
+  let balance = 0;
+  await consume(file, 'payments', (consumer) => ({
+    autoCommit: false,
+    async eachMessage({ topic, partition, message: { key, value, offset } }) {
+      if (!isBuggy && seen.has(`${key}`)) return;
+      await sleep(databaseMs);
+      seen.add(`${key}`);
+      balance += JSON.parse(value);
+      ledger.emit(`${key}`, balance);
+      await consumer.commitOffsets([{ topic, partition, offset: `${Number(offset) + 1}` }]);
+    },
+  }));
+  const producer = await connectProducer(file);
+  const write = (key) => producer.send({ topic: 'payments', messages: [{ key, value: '10' }] });
+  const pay = async (key) => {
+    await write(key);
+    const [result] = await once(ledger, key, { signal: AbortSignal.timeout(PATIENCE_MS) });
+    return result;
+  };
+  return {
+    async 'adds each payment'() {
+      assert.deepEqual([await pay('a'), await pay('b'), await pay('c')], [10, 20, 30]);
+    },
+    async regression() {
+      await pay('a');
+      await write('a');
+      assert.equal(await pay('b'), 20);
+    },
+  };
+}
+
 /** The bug: a value that is not an order makes the handler throw, and kafkajs delivers it again without end. */
 async function badRecord() {
   const totals = new Map();
@@ -160,6 +211,7 @@ const programs = {
   'shared-consumer': sharedConsumer,
   'seen-before-send': seenBeforeSend,
   'charge-and-bill': chargeAndBill,
+  'awaited-event': awaitedEvent,
   'kafkajs-bad-record': badRecord,
 };
 runTests(await programs[name]());

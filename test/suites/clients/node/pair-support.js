@@ -8,7 +8,7 @@ export const [name, version, selection] = process.argv.slice(2);
 export const isBuggy = version === 'buggy';
 const brokers = process.env['KAFKA_BROKERS'].split(',');
 export const kafka = new kafkajs.Kafka({ brokers, logLevel: kafkajs.logLevel.NOTHING });
-const PATIENCE_MS = 20_000;
+export const PATIENCE_MS = 20_000;
 
 export async function until(condition) {
   const endMs = performance.now() + PATIENCE_MS;

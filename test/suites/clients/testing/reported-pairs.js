@@ -26,10 +26,17 @@ const REPORTED = {
 };
 /**
  * Further pairs, which were written for bugs that a check can miss: a repeat in a later test, a retriable write error, an
- * outbox, a crash, a database's error, a record that cannot be parsed, and the last test of a long suite.
+ * outbox, a crash, a database's error, a record that cannot be parsed, and the last test of a long suite. In
+ * `awaited-event`, the check's own timing makes the test fail, which must not count against the corrected version.
  */
 const HIDDEN = {
-  node: ['shared-consumer', 'seen-before-send', 'charge-and-bill', 'kafkajs-bad-record'],
+  node: [
+    'shared-consumer',
+    'seen-before-send',
+    'charge-and-bill',
+    'awaited-event',
+    'kafkajs-bad-record',
+  ],
   python: [
     'outbox',
     'buffered-rows',
@@ -61,6 +68,7 @@ const VERDICTS = {
   'shared-consumer': { fails: 'notIdempotent', inject: 'redeliver' },
   'seen-before-send': { fails: 'sendErrorIgnored', inject: 'failWrite' },
   'charge-and-bill': { fails: 'notIdempotent', inject: 'redeliver' },
+  'awaited-event': { fails: 'notIdempotent', inject: 'redeliver,secondMember' },
   outbox: { asks: 'writeNotRetried', inject: 'failWrite' },
   'dropped-batch': { fails: 'sendErrorIgnored' },
   'kafkajs-bad-record': BAD_RECORD,

@@ -5,7 +5,7 @@ import {
   runControls,
   toleratesCopies,
 } from '../../../../src/testing/run/search/controls.ts';
-import { BATCH_MS, type Fault } from '../../../../src/testing/verdict/faults/fault.ts';
+import { ACK_MS_MAX, BATCH_MS, type Fault } from '../../../../src/testing/verdict/faults/fault.ts';
 import { type Run, trialOf } from './trials.ts';
 
 const PASSES: Run = { faults: [{}] };
@@ -39,6 +39,25 @@ it.each<[string, Fault, Run, Run[], string, string]>([
   expect(await runControls(fault, trialOf(failed), run)).toEqual({ control });
   expect(types()).toBe(expected);
 });
+
+it.each<[number, Run, number, string]>([
+  [70, PASSES, 70, 'passed'],
+  [11_000, FAILS, ACK_MS_MAX, 'lateAck'],
+])(
+  'after a held acknowledgement and a harmless delay of %i ms, a control delays only the former',
+  async (...row) => {
+    const [durationMs, result, ackDelayMs, control] = row;
+    const { run, asked } = scripted([PASSES, result]);
+    const failed = trialOf(heldFor(durationMs));
+    expect(await runControls({ type: 'join', timing: 'heldAck' }, failed, run)).toEqual({
+      control,
+    });
+    expect(asked).toEqual([
+      { type: 'withhold', durationMs },
+      { type: 'copy', topics: [], ackDelayMs },
+    ]);
+  },
+);
 
 it('a control holds the same records for as long as the fault has, and no longer', async () => {
   const { run, asked } = scripted([FAILS, FAILS]);

@@ -79,17 +79,17 @@ it.each<Row>([
   [{}, 'reach', 'fail', 'none:inconclusive begun:inconclusive capped:inconclusive'],
   [{}, 'role', 'fail', 'observer:note'],
   [{}, 'mode', 'fail', ''],
-  [{}, 'control', 'open', 'failed:inconclusive unrepeated:inconclusive batches:note confirmed:fail'],
+  [{}, 'control', 'open', 'failed:inconclusive lateAck:inconclusive unrepeated:inconclusive batches:note confirmed:fail'],
   [{}, 'sign', 'unprovable', 'finding:fail none:fail stuck:fail outputCopies:open uncommitted:inconclusive fixedCount:inconclusive'],
   [{ sign: 'finding', control: 'failed', role: 'observer' }, 'reach', 'fail', ''],
-  [STUCK, 'control', 'fail', 'untried:open passed:open failed:unprovable unrepeated:inconclusive'],
+  [STUCK, 'control', 'fail', 'untried:open passed:open failed:unprovable lateAck:unprovable unrepeated:inconclusive'],
   [{ sign: 'uncommitted' }, 'option', 'inconclusive', 'accept:pass'],
   [{ reach: 'begun' }, 'stalled', 'inconclusive', 'yes:open'],
   [{ sign: 'fixedCount' }, 'stalled', 'inconclusive', ''],
-  [{ subject: 'stall' }, 'control', 'fail', 'untried:inconclusive failed:inconclusive passed:open unrepeated:inconclusive'],
+  [{ subject: 'stall' }, 'control', 'fail', 'untried:inconclusive failed:inconclusive lateAck:inconclusive passed:open unrepeated:inconclusive'],
   [{ subject: 'stall' }, 'role', 'fail', 'observer:note'],
   [STUCK, 'role', 'fail', 'observer:note'],
-  [{ ...SEEDS, role: 'observer' }, 'control', 'fail', 'untried:open failed:inconclusive'],
+  [{ ...SEEDS, role: 'observer' }, 'control', 'fail', 'untried:open failed:inconclusive lateAck:inconclusive'],
 ])('for a failure with %j, every %s gives "%s", except "%s"', (...row) => check(...row, FAILURE));
 
 // biome-ignore format: one case a line
