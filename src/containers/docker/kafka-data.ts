@@ -4,7 +4,7 @@ import type { ComposeMount, ComposeService } from '../compose/file/service.ts';
 import { configText, scriptText } from '../compose/script-text.ts';
 import { entriesOf } from '../image/container-listeners.ts';
 import { MOUNTED_CONFIGS } from '../image/container-options.ts';
-import { type Image, isBitnami } from '../image/images.ts';
+import { type Image, isBitnami, workingDirectoryOf } from '../image/images.ts';
 import { alwaysDeletedTrees, deletedTrees } from './deleting-script.ts';
 
 /** Odradek's image declares a volume here, and so do Confluent's and Apache's. */
@@ -57,9 +57,7 @@ export function brokerData(service: ComposeService, image: Image): KafkaData {
     ...logDirVariables(service),
     ...[...configText(service).matchAll(LOG_DIR_SETTING)].map(([, it]) => it!),
   ];
-  const configured = texts
-    .flatMap(entriesOf)
-    .map((it) => posix.resolve('/', service.workingDir, it));
+  const configured = texts.flatMap(entriesOf).flatMap((it) => placesOf(it, service, image));
   const [, ...defaults] = DEFAULT_LOG_DIRS.find(([it]) => it.test(image.name))!;
   const isDebezium = image.vendor === 'debezium';
   const used = isDebezium ? [DEBEZIUM_VOLUME] : configured.length > 0 ? configured : defaults;
@@ -93,6 +91,15 @@ export function brokerData(service: ComposeService, image: Image): KafkaData {
   const nodeDirectory = `${DEBEZIUM_VOLUME}/${image.variables.get('KAFKA_BROKER_ID')}`;
   const survivesDown = (isDebezium ? [nodeDirectory] : used).some(isDurable);
   return { mounts, directories: used, hostDirectories, survivesDown, lostAt, mayDelete };
+}
+
+/** Returns where a directory may lie. A working directory may be unknown, so a mount that ends in a relative path counts too. */
+function placesOf(directory: string, service: ComposeService, image: Image): string[] {
+  if (service.workingDir !== '' || /^[/$]/.test(directory))
+    return [posix.resolve('/', service.workingDir, directory)];
+  const ending = posix.resolve('/', directory);
+  const mounted = [...service.mounts.keys()].filter((it) => it.endsWith(ending));
+  return [...new Set([posix.resolve(workingDirectoryOf(image), directory), ...mounted])];
 }
 
 function findLoss(

@@ -15,6 +15,15 @@ const WIPED = {
   volumes: [`data:${DATA}`],
   command: ['bash', '-c', `rm -rf ${DATA}/* && ${RUN}`],
 };
+const ZOOKEEPER = {
+  image: 'confluentinc/cp-zookeeper:7.6.0',
+  environment: { ZOOKEEPER_CLIENT_PORT: 2181 },
+};
+const WITH_ZOOKEEPER = {
+  KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181',
+  KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://kafka:9092',
+  KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 1,
+};
 const [UP, UPGRADE] = ['up -d', `--image ${NEXT_VERSION} up -d`];
 
 /** Each step is a command, or a change of the service that `up` then applies, and whether the record survives it. */
@@ -82,6 +91,26 @@ const HISTORIES = [
       ['down -v', false],
     ],
   ],
+  [
+    'in a relative directory',
+    {
+      image: CONFLUENT,
+      environment: { KAFKA_LOG_DIRS: 'logs' },
+      volumes: ['data:/home/appuser/logs'],
+    },
+    [
+      ['up -d --force-recreate', true],
+      ['down', true],
+    ],
+  ],
+  [
+    'in a tmpfs, with its topics in ZooKeeper',
+    { image: CONFLUENT, tmpfs: [DATA], environment: WITH_ZOOKEEPER, depends_on: ['zookeeper'] },
+    [
+      ['restart kafka', true],
+      ['up -d --force-recreate', true],
+    ],
+  ],
   ['in a bind mount', { image: CONFLUENT, volumes: [`./data:${DATA}`] }, [['down -v', true]]],
 ];
 
@@ -94,7 +123,10 @@ export const recordCases = [
   ['an older tag names what is wrong with the records', refuseOlderTag],
 ].map(([name, play]) => ({ name: `odradek compose: ${name}`, run: play }));
 
-const fileWith = (kafka) => ({ services: { kafka }, volumes: { data: {} } });
+const fileWith = (kafka) => ({
+  services: { kafka, ...(kafka.depends_on && { zookeeper: ZOOKEEPER }) },
+  volumes: { data: {} },
+});
 const SERVER = '--bootstrap-server localhost:9092';
 
 function inBroker({ name }, script) {
