@@ -88,7 +88,9 @@ export class TimestampSearches {
     search.check = null;
     try {
       const found = this.find(search, log);
-      if (!(found instanceof Unavailable)) this.end(search, ErrorCode.NONE, found);
+      // After a disk error the local search finds nothing, which would start a share group at the end of the log.
+      if (log.isOffline) this.end(search, ErrorCode.KAFKA_STORAGE_ERROR);
+      else if (!(found instanceof Unavailable)) this.end(search, ErrorCode.NONE, found);
       else if (found.error !== null) this.end(search, ErrorCode.UNKNOWN_SERVER_ERROR);
       else if (nowMs >= search.deadlineMs) this.end(search, ErrorCode.REQUEST_TIMED_OUT);
     } catch (error) {

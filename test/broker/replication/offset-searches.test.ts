@@ -1,8 +1,10 @@
-/** A search by timestamp waits while a large segment without timestamps is verified. */
+/** A search by timestamp waits while a large segment without timestamps is verified, and fails if the disk does. */
 import { describe, expect, it, vi } from 'vitest';
 import { openRequests } from '../../../src/broker/inspect/open-requests.ts';
+import type { TimestampSearchResult } from '../../../src/broker/replication/offset-searches.ts';
+import type { MemoryDisk } from '../../../src/broker/runtime/disk/memory-disk.ts';
 import { ConfigResourceType } from '../../../src/protocol/config/resource-type.ts';
-import { ErrorCode } from '../../../src/protocol/error-codes.ts';
+import { ErrorCode, errorName } from '../../../src/protocol/error-codes.ts';
 import { MAX_TIMESTAMP } from '../../../src/protocol/list-offsets-timestamps.ts';
 import { SimBroker } from '../../simulator/sim-broker.ts';
 import { batchOf, produce } from '../../simulator/topics.ts';
@@ -30,6 +32,10 @@ function fill(sim: SimBroker, partition = 0): number {
 /** Restarts the broker, to which every segment is then too large for a check within one tick. */
 function restart(sim: SimBroker): void {
   sim.restart('clean');
+  forbidChecksInTick(sim);
+}
+
+function forbidChecksInTick(sim: SimBroker): void {
   Object.defineProperty(logOf(sim).store, 'untimedCheckBytesLeft', { get: () => -1, set() {} });
 }
 
@@ -132,5 +138,67 @@ describe('a search that waits for a check', () => {
     sim.tick();
     sim.broker.searches.notePlaces(note);
     expect(note).toHaveBeenCalledOnce();
+  });
+});
+
+describe.each([
+  ['a local log', false, false],
+  ['a local log that waits for a check', false, true],
+  ['a tiered log', true, false],
+  ['a tiered log that waits for a check', true, true],
+])('a disk error at any read of a search in %s', (_, isTiered, isParked) => {
+  /** Calls `ask` with an error in its first read, then in its second, and so on. Only the last call finds the record. */
+  function expectFailures(ask: (bench: TieredBench, timestamp: number) => unknown): void {
+    const topic = { 'remote.storage.enable': String(isTiered) };
+    const bench = new TieredBench(topic, {
+      'log.dirs': '/data,/more',
+      'metadata.log.dir': '/meta',
+    });
+    const { sim, store } = bench;
+    if (isTiered) bench.fill(SEGMENTS).untilTiered();
+    store.holds = ({ kind, key }) => kind !== 'get' && key.endsWith('.log');
+    sim.clock.advance(60_000);
+    const timestamp = sim.clock.wallMs;
+    const offset = fill(sim);
+    sim.stop();
+    const disk = sim.disk as MemoryDisk;
+    const stopped = disk.fork();
+    const readSync = disk.readSync.bind(disk);
+    for (let count = 0; ; count++) {
+      disk.takeContentOf(stopped);
+      sim.restart('process');
+      if (isParked) forbidChecksInTick(sim);
+      let readsLeft = count;
+      const read = vi.spyOn(disk, 'readSync').mockImplementation((...args) => {
+        if (readsLeft-- === 0) throw Object.assign(new Error('EIO'), { code: 'EIO' });
+        return readSync(...args);
+      });
+      const result = ask(bench, timestamp);
+      read.mockRestore();
+      if (readsLeft >= 0) {
+        expect([count > 0, result]).toEqual([true, offset]);
+        return;
+      }
+      expect(String(result), `read ${count}`).toMatch(
+        /^(KAFKA_STORAGE_ERROR|NOT_LEADER_OR_FOLLOWER)$/,
+      );
+    }
+  }
+
+  it('fails ListOffsets', () => {
+    expectFailures((bench, timestamp) => bench.offsetOf(timestamp, 30_000));
+    if (!isTiered) expectFailures((bench) => bench.offsetOf(MAX_TIMESTAMP));
+  });
+
+  // A share group takes "no record" to mean the end of the log, and would skip all records before it.
+  it('is not passed on as a search without a result', () => {
+    expectFailures(({ sim }, timestamp) => {
+      const put = vi.spyOn(sim.broker.searches['answers'], 'put').mockReturnValue();
+      const partition = sim.broker.partitions.find('t', 0)!;
+      sim.broker.searches.run({ ticket: -2, asker: -1, partition, timestamp, remoteTimeoutMs: 0 });
+      sim.runUntil(() => put.mock.calls.length > 0, 'the result');
+      const { errorCode, found } = put.mock.calls[0]![1] as TimestampSearchResult;
+      return errorCode === ErrorCode.NONE ? found?.offset : errorName(errorCode);
+    });
   });
 });
