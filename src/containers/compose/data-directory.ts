@@ -7,8 +7,12 @@ import { createIgnoredDirectory } from '../../platform/files/git-ignore.ts';
 import { realPathOf } from '../../platform/files/path-containment.ts';
 import { isLink } from '../../platform/files/symbolic-links.ts';
 import { cacheDirectory } from '../../platform/optional-package.ts';
-import { isNamedAfter } from '../stack/brokers/data-dir-names.ts';
+import { parseZookeeperConnect } from '../image/server-list.ts';
+import { dataDirNames } from '../stack/brokers/data-dir-names.ts';
 import type { ComposeProject } from './file/project.ts';
+import type { ComposeService } from './file/service.ts';
+import { peerListsOf } from './script-text.ts';
+import { imageOf } from './service-image.ts';
 
 const FOLDER = 'odradek-compose-data';
 
@@ -38,11 +42,18 @@ export function createDataDir(dataDir: string): void {
 /** Returns the directory of each single broker and each cluster of the project. `--data-dir` may hold other brokers' too. */
 export function brokerDataDirs(dataDir: string, { services, inactive }: ComposeProject): string[] {
   const entries = existsSync(dataDir) ? readdirSync(dataDir, { withFileTypes: true }) : [];
+  const all = [...services, ...inactive];
+  const chroots = all.filter((it) => imageOf(it)?.kind === 'kafka').flatMap(chrootsOf);
+  const names = all.flatMap(({ name }) => dataDirNames(name, chroots));
   return entries
-    .filter(
-      (it) =>
-        (it.isDirectory() || it.isSymbolicLink()) &&
-        [...services, ...inactive].some(({ name }) => isNamedAfter(it.name, name)),
-    )
+    .filter((it) => (it.isDirectory() || it.isSymbolicLink()) && names.includes(it.name))
     .map(({ name }) => join(dataDir, name));
+}
+
+/** Returns the ZooKeeper chroots that a broker names in its variables, its command or its properties files. */
+function chrootsOf(service: ComposeService): string[] {
+  const variables = [...service.environment].filter(([name]) => name.endsWith('ZOOKEEPER_CONNECT'));
+  return [...variables.map(([, value]) => value), ...peerListsOf(service)].map(
+    (it) => parseZookeeperConnect(it).chroot,
+  );
 }

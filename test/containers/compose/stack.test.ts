@@ -116,15 +116,32 @@ it('a Compose stack is set up before it is ready, and again only for a changed f
 });
 
 it('--fresh leaves the data of other brokers in the same --data-dir alone', async () => {
-  const others = ['odradek-data', 'kafka.bak', 'cluster-other/broker-1'].map(
-    (it) => `${it}/meta.properties`,
-  );
-  const files = Object.fromEntries(others.map((it) => [it, 'version=1\n']));
-  const directory = project({ kafka }, files);
+  const clusters = ['other', 'kafka2', 'kafka_2', 'zookeeper-eu', 'zookeeper_eu'];
+  const names = ['odradek-data', 'kafka.bak', 'kafka-2', 'kafka2', 'kaf'];
+  names.push(...clusters.map((it) => `cluster-${it}/broker-1`));
+  const others = names.map((it) => `${it}/meta.properties`);
+  const directory = project({}, Object.fromEntries(others.map((it) => [it, 'version=1\n'])));
   const program = odradek(directory, 'start', '--compose', '--data-dir', '.', '--fresh', '--yes');
   await program.serving();
   await program.stop();
   expect(others.filter((it) => existsSync(join(directory, it)))).toEqual(others);
+});
+
+it('--fresh empties a cluster that has a ZooKeeper chroot', async () => {
+  const environment = { ...kafka.environment, KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181/shop/eu' };
+  const first = { ...kafka, environment: { ...environment, KAFKA_BROKER_ID: 1 } };
+  const listeners = `PLAINTEXT://second:29092,HOST://localhost:${uiPort}`;
+  const own = { KAFKA_ADVERTISED_LISTENERS: listeners, KAFKA_BROKER_ID: 2 };
+  const second = { image, ports: [`${uiPort}:9092`], environment: { ...environment, ...own } };
+  const command = `kafka-console-producer ${SERVER} --topic orders < /record`;
+  const init = { image, volumes: ['./record:/record'], command: ['sh', '-c', command] };
+  const directory = project({ kafka: first, second, init }, { record: 'a\n' });
+  for (const _ of ['new data', 'old data']) {
+    const program = odradek(directory, 'start', '--compose', '--fresh', '--yes');
+    expect(await endOffsets(program, 'orders')).toEqual(['1']);
+    await program.stop();
+    writeFileSync(join(directory, 'record'), 'b\n');
+  }
 });
 
 it("a set-up in the background of a broker's command completes before the stack is ready", async () => {

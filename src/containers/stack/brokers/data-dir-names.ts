@@ -10,9 +10,7 @@ export function clusterName(firstPeer: string, chroot: string): string {
   return `cluster-${firstPeer}${chroot}`;
 }
 
-export function isNamedAfter(directory: string, container: string): boolean {
-  return (
-    [container, clusterName(container, '')].map(dataDirName).includes(directory) ||
-    directory.startsWith(dataDirName(clusterName(container, '/')))
-  );
+/** Returns the directories that may be named after a container, given the ZooKeeper chroots that its stack uses. */
+export function dataDirNames(container: string, chroots: readonly string[]): string[] {
+  return [container, ...['', ...chroots].map((it) => clusterName(container, it))].map(dataDirName);
 }
