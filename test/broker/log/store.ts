@@ -145,3 +145,27 @@ export function readValues(
   }
   return values;
 }
+
+/** Returns the changes and fsyncs of `action` in their order, one a line, without directories and leading zeros. */
+export function changesOf(disk: Disk, action: (disk: Disk) => void): string {
+  const lines: string[] = [];
+  const paths = new Map<unknown, unknown>();
+  const get = (_: unknown, method: string) => {
+    const member = Reflect.get(disk, method);
+    if (typeof member !== 'function') return member;
+    return (...args: unknown[]) => {
+      const result = member.apply(disk, args);
+      if (method === 'open') paths.set(result, args[0]);
+      const words = [paths.get(args[0]), ...args].filter(
+        (it) => it === true || typeof it === 'string',
+      );
+      const line = [method, ...words].join(' ').replace(/\S*\/(0+(?=\d))?/g, '');
+      const isRepeatedWrite = method === 'writeSync' && line === lines.at(-1);
+      if (/^(write|flush|truncate|rename|remove)/.test(method) && !isRepeatedWrite)
+        lines.push(line);
+      return result;
+    };
+  };
+  action(new Proxy(disk, { get }));
+  return lines.join('\n');
+}

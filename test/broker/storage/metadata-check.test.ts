@@ -5,14 +5,14 @@ import { FlushedEnd } from '../../../src/broker/quorum/flushed-end.ts';
 import { MemoryDisk } from '../../../src/broker/runtime/disk/memory-disk.ts';
 import { readFlushedEnd, writeFlushedEnd } from '../../../src/broker/storage/flushed-offset.ts';
 import { checkMetadata } from '../../../src/broker/storage/metadata-check.ts';
-import { repairMetadata } from '../../../src/broker/storage/metadata-repair.ts';
+import { acceptMetadataLoss, repairMetadata } from '../../../src/broker/storage/metadata-repair.ts';
 import { findRemovedLogs } from '../../../src/broker/storage/removed-metadata.ts';
 import {
   encodeBootstrapCheckpoint,
   snapshotFileName,
 } from '../../../src/broker/storage/snapshot-file.ts';
 import { RecordBatchBuilder } from '../../../src/protocol/records/record-batch-builder.ts';
-import { batchOf, newManager, openLog, WALL_MS } from '../log/store.ts';
+import { batchOf, changesOf, newManager, openLog, WALL_MS } from '../log/store.ts';
 
 const DIRECTORY = '/data/__cluster_metadata-0';
 const SNAPSHOT = encodeBootstrapCheckpoint([], 0);
@@ -78,6 +78,65 @@ it.each<[string, string, Files, endOffset: number, isLost: boolean]>([
   for (const { end, lostEnd } of [before, after]) expect([end.endOffset, lostEnd !== null]).toEqual([endOffset, isLost]);
   expect(after).toMatchObject({ damagedSnapshots: [], dropsStart: false });
   expect(after.segments.filter(({ baseOffset }) => baseOffset > endOffset)).toEqual([]);
+});
+
+function changesOfRepair(log: string, files: Files): string {
+  const disk = diskWith(log, files);
+  disk.writeFileAtomic(`${DIRECTORY}/${offsetName(0)}.index`, Buffer.of(), true);
+  const check = checkMetadata(disk, '/data', false)!;
+  return changesOf(disk, (traced) => {
+    repairMetadata(traced, check);
+    acceptMetadataLoss(traced, check);
+  });
+}
+
+it('a repair makes the former end and the dropped bytes durable before it cuts the log', () => {
+  expect(changesOfRepair('0 1x 2 | 3', { flushed: 4 })).toBe(`\
+writeSync flushed-offset
+flushSync flushed-offset
+flushDirectorySync __cluster_metadata-0
+rename 3.log 3.log.damaged
+flushDirectorySync __cluster_metadata-0
+truncate 0.log.damaged.tmp
+writeSync 0.log.damaged.tmp
+flushSync 0.log.damaged.tmp
+rename 0.log.damaged.tmp 0.log.damaged
+flushDirectorySync __cluster_metadata-0
+remove 0.index
+flushDirectorySync __cluster_metadata-0
+truncate 0.log
+flushSync 0.log
+writeFileAtomic leader-epoch-checkpoint true
+writeSync flushed-offset
+flushSync flushed-offset`);
+});
+
+it('a repair makes the records after a snapshot durable before it sets their segment aside', () => {
+  expect(changesOfRepair('0 1x 2 3 4x 5', { snapshot: 3, brokenSnapshot: 5 })).toContain(`
+flushSync 3.log.tmp
+rename 3.log.tmp 3.log
+flushDirectorySync __cluster_metadata-0
+writeFileAtomic leader-epoch-checkpoint true
+rename 0.log 0.log.damaged
+flushDirectorySync __cluster_metadata-0
+rename 5-0000000001.checkpoint 5-0000000001.checkpoint.damaged
+flushDirectorySync __cluster_metadata-0
+`);
+});
+
+it('a repair rewrites a wrong leader-epoch-checkpoint, and the quorum-state of a loss, durably', () => {
+  const disk = diskWith('0 1', { flushed: 2, isClean: true });
+  disk.writeFileAtomic(`${DIRECTORY}/leader-epoch-checkpoint`, Buffer.from('0\n1\n9 0\n'), true);
+  const state =
+    '{"leaderId":1,"leaderEpoch":1,"votedId":-1,"votedDirectoryId":"AAAAAAAAAAAAAAAAAAAAAA","data_version":1}';
+  disk.writeFileAtomic(`${DIRECTORY}/quorum-state`, Buffer.from(state), true);
+  const check = checkMetadata(disk, '/data', true)!;
+  expect(changesOf(disk, (it) => repairMetadata(it, check))).toBe(
+    'writeFileAtomic leader-epoch-checkpoint true',
+  );
+  expect(changesOf(disk, (it) => acceptMetadataLoss(it, check))).toMatch(
+    /^writeFileAtomic quorum-state true\nwriteSync flushed-offset/,
+  );
 });
 
 it.each<[string, string, Files, partitionBytes: number, logDirs: string[], startsOver: boolean]>([

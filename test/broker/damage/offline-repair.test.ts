@@ -1,0 +1,115 @@
+/** `odradek verify --repair` on a disk that fails or loses power. */
+import { expect, it } from 'vitest';
+import { Prng } from '../../../src/base/prng.ts';
+import { randomUuid } from '../../../src/base/uuid.ts';
+import { parseCleanShutdown } from '../../../src/broker/log/checkpoints.ts';
+import { CLEAN_SHUTDOWN_FILE, offsetName } from '../../../src/broker/log/file-names.ts';
+import { defaultLogConfig } from '../../../src/broker/log/log-config.ts';
+import { dropDamage, planDrop } from '../../../src/broker/log/repair/drop-damage.ts';
+import { readGaps } from '../../../src/broker/log/state/missing-ranges.ts';
+import { loadLogs } from '../../../src/broker/runtime/offline/load-logs.ts';
+import { repairFiles } from '../../../src/broker/runtime/offline/repair-directory.ts';
+import { batchPositions } from '../../simulator/file-damage.ts';
+import { SimDisk } from '../../simulator/sim-disk.ts';
+import { byTier } from '../../support/tier.ts';
+import {
+  batchOf,
+  CapturingLogger,
+  changesOf,
+  newManager,
+  ROOT,
+  settle,
+  WALL_MS,
+} from '../log/store.ts';
+
+const DIRECTORY = `${ROOT}/topic-0`;
+const BROKER_EPOCH = 7;
+
+/** Returns a stopped broker's disk with the offsets 0 to 8 in three segments, and a flipped bit in each batch of `damaged`. */
+function diskWith(damaged: number[], seed = 1): SimDisk {
+  const options = { writeLaterProbability: 0, delayMax: 0, losesDirectoryChanges: true };
+  const disk = new SimDisk(new Prng(seed), options);
+  const { manager } = newManager(disk);
+  const log = manager.openLog('topic', 0, randomUuid(new Prng(1)), defaultLogConfig, WALL_MS);
+  for (let offset = 0; offset < 9; offset++) {
+    if (offset === 3 || offset === 6) log.roll(WALL_MS);
+    log.appendAsLeader(batchOf([`${offset}`]), 0, WALL_MS);
+    settle(disk, manager);
+  }
+  manager.closeCleanly(BROKER_EPOCH);
+  for (const offset of damaged) {
+    const path = `${DIRECTORY}/${offsetName(offset - (offset % 3))}.log`;
+    const content = disk.readFile(path)!;
+    content[batchPositions(content)[offset % 3]! + 62]! ^= 1;
+    disk.writeFileAtomic(path, content, true);
+  }
+  return disk;
+}
+
+/** Returns what no startup can rebuild: the records, the dropped bytes, the gaps, and whether the broker has lost anything. */
+function outcomeOf(disk: SimDisk) {
+  const files = disk
+    .list(DIRECTORY)
+    .filter(({ name, sizeBytes }) => /\.(log|damaged)$/.test(name) && sizeBytes > 0)
+    .map(({ name }) => {
+      // A repeated repair may also keep the bytes after the damaged batch, which it has copied already.
+      const end = name.endsWith('.damaged') ? batchOf(['0']).length : undefined;
+      return [name, disk.readFile(`${DIRECTORY}/${name}`)!.toString('hex', 0, end)];
+    });
+  const cleanEpoch = parseCleanShutdown(disk.readFile(`${ROOT}/${CLEAN_SHUTDOWN_FILE}`));
+  return { files, gaps: readGaps(disk, DIRECTORY), cleanEpoch };
+}
+
+it('a repair makes the gap, the dropped bytes and the later piece durable before it cuts a segment', () => {
+  const changes = changesOf(diskWith([4]), (disk) => {
+    const [log] = loadLogs(disk, ROOT, new CapturingLogger()).manager.logs();
+    dropDamage(disk, planDrop(log!));
+  });
+  expect(changes).toBe(`\
+remove .kafka_cleanshutdown
+flushDirectorySync data
+writeFileAtomic offset-gap-checkpoint true
+remove 3.index
+remove 3.timeindex
+writeSync 3.log.4.damaged.cleaned
+flushSync 3.log.4.damaged.cleaned
+rename 3.log.4.damaged.cleaned 3.log.4.damaged
+flushDirectorySync topic-0
+writeSync 5.log.cleaned
+flushSync 5.log.cleaned
+rename 5.log.cleaned 5.log
+flushDirectorySync topic-0
+writeSync 3.log.cleaned
+flushSync 3.log.cleaned
+rename 3.log.cleaned 3.log
+flushDirectorySync topic-0
+flushDirectorySync topic-0`);
+});
+
+it.each([[[1]], [[3]], [[5, 7]]])(
+  'a repair of the offsets %j fails at any disk error, and ends alike if it is repeated after a power loss',
+  (damaged) => {
+    const undisturbed = diskWith(damaged);
+    const before = undisturbed.changeCount;
+    repairFiles(undisturbed, ROOT);
+    const [expected, changeCount] = [outcomeOf(undisturbed), undisturbed.changeCount - before];
+    expect(expected.cleanEpoch).toBe(-1);
+    for (let count = 0; count <= changeCount; count++) {
+      for (let seed = 0; seed < byTier(2, 40); seed++) {
+        const disk = diskWith(damaged, 1000 * seed + count);
+        disk.stopAfter(count);
+        if (count < changeCount) expect(() => repairFiles(disk, ROOT), `change ${count}`).toThrow();
+        else repairFiles(disk, ROOT);
+        disk.crash('power');
+        if (count < changeCount) repairFiles(disk, ROOT);
+        expect(outcomeOf(disk), `change ${count}, seed ${seed}`).toEqual(expected);
+      }
+    }
+  },
+);
+
+it('a repair that drops nothing keeps the broker epoch of the clean shutdown', () => {
+  const disk = diskWith([]);
+  repairFiles(disk, ROOT);
+  expect(outcomeOf(disk).cleanEpoch).toBe(BROKER_EPOCH);
+});
