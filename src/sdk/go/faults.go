@@ -34,7 +34,8 @@ type Fault struct {
 
 	// Error is the name of the error code to return, such as "NOT_LEADER_OR_FOLLOWER". It requires API.
 	Error string `json:"error,omitempty"`
-	// Level is the part of the response that carries Error. By default, it is where Apache Kafka reports that error.
+	// Level is the part of the response that carries Error: "response", "group", "transaction", "topic", "partition" or
+	// "item". By default, it is where Apache Kafka reports that error.
 	Level string `json:"level,omitempty"`
 	// Delay delays the response. It is rounded down to milliseconds.
 	Delay time.Duration `json:"-"`
