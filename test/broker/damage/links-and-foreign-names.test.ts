@@ -4,6 +4,7 @@ import * as fs from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { beforeAll, beforeEach, expect, it } from 'vitest';
 import { brokenLinkError } from '../../../src/broker/log/foreign-entries.ts';
+import { FileDisk } from '../../../src/broker/runtime/disk/file-disk.ts';
 import { verifyDirectory } from '../../../src/broker/runtime/offline/verify-directory.ts';
 import { startBroker } from '../../../src/index.ts';
 import { isLink } from '../../../src/platform/files/symbolic-links.ts';
@@ -258,4 +259,17 @@ it("startup and --fresh keep a user's files whose names a broker uses only insid
   fs.writeFileSync(at('.pending-changes'), `${JSON.stringify([change])}\n`);
   expect(await deleteLogDirs([data])).toEqual([]);
   expect([...paths, 't-0', '0.pending'].filter((it) => fs.existsSync(at(it)))).toEqual(paths);
+});
+
+it('a write replaces a linked file in its own folder, after a folder with a shorter name was renamed', () => {
+  const disk = new FileDisk(() => {});
+  for (const folder of ['u-1', 'u-10']) fs.mkdirSync(at(folder));
+  const link = at('u-10', `${FIRST}.log`);
+  fs.writeFileSync(link, 'old');
+  moveAndLink(link, join(elsewhere, 'kept'));
+  const file = disk.open(link, false);
+  disk.rename(at('u-1'), at('u-1.deleted'));
+  disk.writeSync(file, 0, Buffer.from('new'));
+  disk.close(file);
+  expect([fs.readFileSync(link, 'utf8'), movedContents().join()]).toEqual(['new', 'old']);
 });

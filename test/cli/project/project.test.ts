@@ -1,9 +1,11 @@
 /** The rules behind a project's broker, without its processes. */
 import { cpSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { problemsIn } from '../../../src/cli/start/log-lines.ts';
 import { startBroker } from '../../../src/index.ts';
+import { isWithin } from '../../../src/platform/files/path-containment.ts';
+import { storedNodeIds } from '../../../src/start/cluster-directories.ts';
 import { deleteLogDirs } from '../../../src/start/delete-data.ts';
 import { lastLines } from '../../../src/start/detached/log-files.ts';
 import {
@@ -11,7 +13,10 @@ import {
   wantsQuickRestart,
 } from '../../../src/start/development-defaults.ts';
 import { nodeProperties } from '../../../src/start/node-properties.ts';
-import { projectDirectories } from '../../../src/start/project/project-directories.ts';
+import {
+  ofNearestDirectory,
+  projectDirectories,
+} from '../../../src/start/project/project-directories.ts';
 import { TcpClient } from '../../support/tcp-client.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 
@@ -72,6 +77,41 @@ it('--fresh deletes the directories of a cluster, but no snapshot and nothing un
   write('meta.properties', 'odradek-snapshot.json');
   await expect(deleteLogDirs([top])).rejects.toThrow('is a saved snapshot');
   expect(listing()).toHaveLength(4);
+});
+
+it('--fresh leaves the directories alone whose names only begin like those of a cluster', async () => {
+  const others = ['data/broker-1.bak', 'data/broker-1-old', 'data/broker-01', 'data2/broker-1'];
+  write(...[...others, 'data/broker-2'].map((it) => `${it}/meta.properties`));
+  await deleteLogDirs([join(top, 'data')]);
+  const left = listing().filter((it) => it.endsWith('meta.properties'));
+  expect(left).toEqual(others.map((it) => join(it, 'meta.properties')).sort());
+  expect(storedNodeIds(join(top, 'data'))).toEqual([]);
+});
+
+it('--fresh can be repeated after an error, because meta.properties goes last', async () => {
+  // The journal of pending changes cannot be read if it is a folder.
+  write('meta.properties', '.pending-changes/file');
+  await expect(deleteLogDirs([top])).rejects.toThrow('EISDIR');
+  expect(listing()).toContain('meta.properties');
+});
+
+it("a broker in a directory with a longer or shorter name is not the project's", () => {
+  const brokers = ['shop', 'shop2', 'sho', 'shop/sub'].map((it) => ({ directory: join(top, it) }));
+  const cwd = vi.spyOn(process, 'cwd').mockReturnValue(join(top, 'shop'));
+  onTestFinished(() => cwd.mockRestore());
+  expect(ofNearestDirectory(brokers)).toEqual([brokers[0]]);
+  expect(ofNearestDirectory(brokers.slice(1))).toEqual([]);
+});
+
+it.each([
+  ['data', true],
+  ['data/a', true],
+  ['data/..a', true],
+  ['data2', false],
+  ['dat', false],
+  ['data/../data2', false],
+])('the path %s is within the directory data: %s', (path, expected) => {
+  expect(isWithin(join(top, 'data'), join(top, path))).toBe(expected);
 });
 
 it('the quick restart is the default of a local start only, and a config decides otherwise', () => {

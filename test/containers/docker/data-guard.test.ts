@@ -13,6 +13,8 @@ const SERVICES = {
   kafka: broker('kafka', {}, { depends_on: ['zookeeper'] }),
   app: { build: '.', links: ['kafka:queue'] },
   db: { image: 'postgres' },
+  kaf: { image: 'redis' },
+  'kafka-ui': { image: 'nginx' },
 };
 const REAL = {
   name: 'shop-kafka-1',
@@ -67,6 +69,7 @@ it.each([
   'run db kafka',
   'down -t 0 app',
   'rm app',
+  ...['rm kaf', 'rm kafka-ui', 'cp a kafka-ui:/a', 'cp a kaf:/a', 'exec kafka-ui sh', 'down kaf'],
 ])('allows %s, which leaves that container alone', (line) =>
   expect(() => guard(line, [REAL])).not.toThrow(),
 );

@@ -17,6 +17,10 @@ const running = (script: string): object => ({
 it.each<[object, string | undefined]>([
   [APACHE, 'recreation'],
   [{ ...CONFLUENT, environment: { KAFKA_LOG_DIRS: '/tmp/logs' } }, 'recreation'],
+  [
+    { ...APACHE, volumes: ['data:/tmp/kafka-logs-old', 'data:/tmp/kraft-combined-logs-old'] },
+    'recreation',
+  ],
   [{ ...CONFLUENT, tmpfs: [DATA] }, 'start'],
   [{ ...APACHE, volumes: [{ type: 'tmpfs', target: '/tmp' }] }, 'start'],
   [running(`echo fresh && rm -rf ${DATA}/*`), 'start'],
@@ -35,6 +39,8 @@ it.each<[object, string | undefined]>([
     { ...CONFLUENT, environment: { KAFKA_CFG_LOG_DIRS: '/tmp/a', KAFKA_LOG_DIR: '/tmp/b' } },
     { ...APACHE, command: ['sh', '-c', 'ln -s /a /tmp/kafka-logs; /etc/kafka/docker/run'] },
     running(`rm -rf ${DATA}/lost+found`),
+    running(`rm -rf ${DATA}-old /var/lib/kaf`),
+    { ...CONFLUENT, tmpfs: [`${DATA}2`, '/var/lib/kafka/dat'] },
     running(`rm -f ${DATA}/*`),
     running(`rm -rf "${DATA}/*"`),
     running(`[ -f ${DATA}/meta.properties ] || rm -rf ${DATA}/*`),

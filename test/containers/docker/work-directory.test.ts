@@ -1,8 +1,9 @@
 /** Tests which of the generated files of `odradek compose` stay in the cache. */
-import { readdirSync, utimesSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { expect, it } from 'vitest';
 import {
+  openWorkDirectory,
   pruneGeneratedFiles,
   writeGeneratedFile,
 } from '../../../src/containers/docker/work-directory.ts';
@@ -16,14 +17,25 @@ function aged(path: string): string {
 it('deletes only the old generated files that no container names', async () => {
   const directory = temporaryDirectory('cache');
   const write = (text: string): string => writeGeneratedFile(directory, 'shop', text);
-  const [recent, named, other] = [write('a'), aged(write('b')), join(directory, 'notes.yaml')];
-  aged(write('c'));
+  const [recent, named, other] = [write('a'), aged(write('b')), `${aged(write('c'))}.bak`];
   writeFileSync(other, '');
   aged(other);
+  const notes = join(directory, 'notes.yaml');
+  writeFileSync(notes, '');
+  aged(notes);
   await pruneGeneratedFiles(directory, async () => `/shop/compose.yaml,${named}\n`);
   expect(readdirSync(directory).sort()).toEqual(
-    [recent, named, other].map((it) => basename(it)).sort(),
+    [recent, named, other, notes].map((it) => basename(it)).sort(),
   );
+});
+
+it('uses a temporary directory if the cache cannot be written, and removes it', () => {
+  const file = join(temporaryDirectory('cache'), 'file');
+  writeFileSync(file, '');
+  const { path, close } = openWorkDirectory({ ODRADEK_CACHE: file });
+  const generated = writeGeneratedFile(path, 'shop', 'a');
+  close();
+  expect([existsSync(generated), existsSync(path)]).toEqual([false, false]);
 });
 
 it('deletes nothing if the containers cannot be listed', async () => {

@@ -37,6 +37,11 @@ it.each([
   expect(warnings).toContain(reason);
 });
 
+it('a volume is reported as unused if the data is in a directory with a longer name', () => {
+  const { warnings } = translate({ KAFKA_LOG_DIRS: '/kafka2/logs' }, {}, { volumes: ['/kafka'] });
+  expect(warnings).toContain('the volume at /kafka is not used');
+});
+
 it("Bitnami's data is not passed over, even if it is not writable", () => {
   const files = { '/bitnami/kafka/data/meta.properties': FORMATTED };
   const { config } = translate({}, files, { volumes: ['/bitnami'], isReadOnly: true });

@@ -10,7 +10,7 @@ import { mountDisk } from '../../../simulator/restricted-disk.ts';
 import { SimDisk } from '../../../simulator/sim-disk.ts';
 
 const ROOT = '/data';
-const DIRECTORIES = ['d', 'e', 'f'].map((name) => `${ROOT}/${name}`);
+const DIRECTORIES = ['d', 'd2', 'f'].map((name) => `${ROOT}/${name}`);
 const FILES = ['a', 'b', 'c'];
 const JOURNAL = `${ROOT}/.pending-changes`;
 
