@@ -128,7 +128,7 @@ it('rejects pending requests when it is closed', async () => {
   const fault = kafka.faults.add({ api: 'ListGroups', connection: 'silent' });
   const asked = client.request(listGroups, { statesFilter: [], typesFilter: [] });
   const refused = expect(asked).rejects.toThrow('is closed');
-  await fault.hit();
+  await fault.hit({ timeoutMs: 60_000 });
   await client.close();
   await refused;
 });

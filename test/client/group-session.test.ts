@@ -70,7 +70,7 @@ it('keeps sending heartbeats until the coordinator no longer knows the member', 
     kafka.faults.add({ api: 'Heartbeat', connection: 'close', times: 2 }),
     kafka.faults.add({ api: 'Heartbeat', error: 'NOT_COORDINATOR', times: 2 }),
   ];
-  await expect.poll(() => faults.map(({ hits }) => hits), { timeout: 30_000 }).toEqual([2, 2]);
+  await expect.poll(() => faults.map(({ hits }) => hits)).toEqual([2, 2]);
   expect(session.mustRejoin).toBe(false);
   kafka.faults.add({ api: 'Heartbeat', error: 'UNKNOWN_MEMBER_ID', times: 1 });
   await session.untilLost();

@@ -151,4 +151,4 @@ it('adds up the sizes and end offsets of a broker with more partitions than one 
   const sizes = whole!.topics.flatMap(({ partitions }) => partitions.map((it) => it.partitionSize));
   expect(sizes.filter((it) => it > 0)).toHaveLength(2);
   expect(brokersOf(sample)).toMatchObject([{ replicas: 1001, sizeBytes: sum(sizes) }]);
-}, 60_000);
+});

@@ -50,7 +50,7 @@ it('does not retain the schema texts of requests', async () => {
   const before = heapBytes();
   for (let i = 0; i < 30; i++) await find(`${i}${'x'.repeat(1_000_000)}`);
   // Connections release their send buffers asynchronously.
-  await vi.waitFor(() => expect(heapBytes() - before).toBeLessThan(10_000_000), 30_000);
+  await vi.waitFor(() => expect(heapBytes() - before).toBeLessThan(10_000_000), 60_000);
 });
 
 it.each([

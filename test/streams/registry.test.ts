@@ -110,7 +110,7 @@ it('stops, whatever onError says, if the registry loses the schema that it write
   await expect
     .poll(send, { interval: 500, timeout: 60_000 })
     .toContain('the registry has no schema with the id 1 of subject "out-value"');
-}, 90_000);
+});
 
 it('reads a schema GUID from a header, and does not pass the header on', async () => {
   const { kafka, registry } = await startRegistry();

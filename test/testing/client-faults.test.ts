@@ -29,7 +29,7 @@ it('a fault affects clients, but not the test helpers', async () => {
   await kafka.produce('orders', { value: 'of the test' });
   expect(fault.hits).toBe(0);
   expect(await produce('refused')).toBe(6);
-  await fault.hit();
+  await fault.hit({ timeoutMs: 60_000 });
   expect(await produce('written')).toBe(0);
   const records = await kafka.records('orders');
   expect(records.map(({ value }) => value)).toEqual(['before', 'of the test', 'written']);

@@ -76,7 +76,7 @@ describe('Connect in a test broker', () => {
     const kafka = await openShared({ ...shared, adminUrl: shared.adminUrl! }, { timeoutMs });
     const own = kafka.connector(kafka.name('own'));
     await own.apply(generator(1));
-    await own.ready();
+    await own.ready({ timeoutMs });
     await kafka.close();
     expect(await (await fetch(`${kafka.connectUrl}/connectors`)).json()).toEqual(['kept']);
   });

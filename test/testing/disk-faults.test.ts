@@ -31,7 +31,7 @@ it('a wait for records continues after a power failure, without the lost records
   await using kafka = await startTestBroker({ topics, timeoutMs: 60_000 });
   const fault = kafka.faults.add({ api: 'Fetch', clientId: 'odradek-testing', delayMs: 0 });
   const waiting = kafka.records('orders', { count: 2 });
-  await fault.hit();
+  await fault.hit({ timeoutMs: 60_000 });
   await kafka.cutPower();
   await kafka.produce('orders', [{ value: 'b' }, { value: 'c' }]);
   expect((await waiting).map(({ value }) => value)).toEqual(['b', 'c']);
@@ -43,7 +43,7 @@ it('a slow disk keeps producers waiting', async () => {
   const startMs = performance.now();
   await kafka.produce('orders', { value: 'b' });
   expect(performance.now() - startMs).toBeGreaterThan(190);
-  await fault.hit();
+  await fault.hit({ timeoutMs: 60_000 });
 });
 
 it('a slow disk delays and counts only asynchronous operations', () => {
@@ -68,7 +68,7 @@ it('a full disk shuts the broker down, as in Apache Kafka, and stop() still work
   const fault = kafka.faults.add({ disk: 'full' });
   const request = produceRequest('orders', 0, batchOf(['b']));
   await expect(client.request('Produce', PRODUCE_BY_NAME, request)).rejects.toThrow('closed');
-  await fault.hit();
+  await fault.hit({ timeoutMs: 60_000 });
   await kafka.stop();
 });
 

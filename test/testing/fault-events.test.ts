@@ -19,6 +19,7 @@ import {
   produceRequest,
   valuesOf,
 } from '../simulator/topics.ts';
+import { waitUntil } from '../support/progress.ts';
 import { TcpClient } from '../support/tcp-client.ts';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 
@@ -191,6 +192,16 @@ describe.each([
   });
 });
 
+/** Repeats a request only while its coordinator is moving, and returns the first other error code. */
+async function afterLoad(send: () => Promise<number>): Promise<number> {
+  const moving: number[] = [NOT_COORDINATOR, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS];
+  const { errorCode } = await waitUntil(async () => {
+    const errorCode = await send();
+    return !moving.includes(errorCode) && { errorCode };
+  });
+  return errorCode;
+}
+
 it('a transaction survives the reload of its coordinator', async () => {
   const init = { transactionalId: 'pay', transactionTimeoutMs: 60_000 };
   await raw.request('FindCoordinator', 2, { key: 'pay', keyType: 1 });
@@ -207,7 +218,7 @@ it('a transaction survives the reload of its coordinator', async () => {
     (await raw.request('EndTxn', 1, { ...own, committed: true })).errorCode;
   kafka.faults.add({ api: 'EndTxn', event: 'moveCoordinator' });
   expect(await end()).toBe(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
-  await expect.poll(end).toBe(NONE);
+  expect(await afterLoad(end)).toBe(NONE);
 });
 
 it('a coordinator of a cluster moves to another broker before the request is handled', async () => {
@@ -225,7 +236,7 @@ it('a coordinator of a cluster moves to another broker before the request is han
   const next = await connectTo(
     (await old.request('FindCoordinator', 2, { key: 'billing' })).nodeId,
   );
-  await expect.poll(() => commit(member, 1, next)).toBe(NONE);
+  expect(await afterLoad(() => commit(member, 1, next))).toBe(NONE);
   await Promise.all([old.close(), next.close()]);
 });
 

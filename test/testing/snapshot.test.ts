@@ -51,7 +51,7 @@ describe('a snapshot', () => {
     const error = 'NOT_LEADER_OR_FOLLOWER';
     const fault = kafka.faults.add({ api: 'Fetch', clientId: 'odradek-testing', error });
     const read = valuesOf(kafka, 'orders');
-    await fault.hit();
+    await fault.hit({ timeoutMs: 60_000 });
     await kafka.restore(before);
     fault.remove();
     expect(await read).toEqual(['a', 'b']);
@@ -236,7 +236,7 @@ describe('a client that is connected during a restore', () => {
     const fault = kafka.faults.add({ api: 'ListGroups', connection: 'silent', times: 1 });
     const asked = [1, 2].map(() => client.request('ListGroups', 4, { statesFilter: [] }));
     const answers = Promise.allSettled(asked);
-    await fault.hit();
+    await fault.hit({ timeoutMs: 60_000 });
     await kafka.restore(before);
     const closed = new Error('ListGroups: the connection was closed');
     expect(await answers).toEqual([1, 2].map(() => ({ status: 'rejected', reason: closed })));

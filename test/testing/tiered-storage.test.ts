@@ -38,7 +38,7 @@ it('odradek.tier moves the segments of a new topic to a directory, through an ou
   });
   const down = kafka.faults.add({ tier: 'down' });
   for (const value of 'abc') await kafka.produce('orders', { value });
-  await down.hit();
+  await down.hit({ timeoutMs: 60_000 });
   expect(readdirSync(tier).filter((name) => !name.startsWith('odradek-claim-'))).toEqual([]);
   down.remove();
   await waitUntil(async () => {

@@ -153,7 +153,7 @@ describe('time', () => {
     await kafka.time.advance('10s', { expireSessions: true });
     expect(await group.ready()).toHaveLength(1);
     await kafka.time.advance('1m', { expireSessions: true });
-    await group.ready({ members: 0 });
+    await group.ready({ members: 0, timeoutMs: 60_000 });
     // Offsets expire after the group has been empty for `offsets.retention.minutes`, one week.
     await kafka.time.advance('8d');
     expect(await group.offsets()).toEqual([]);

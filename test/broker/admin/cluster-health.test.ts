@@ -10,7 +10,7 @@ import { freePorts } from '../../support/free-port.js';
 
 type Properties = Record<string, string>;
 
-const POLL = { timeout: 20_000, interval: 20 };
+const POLL = { interval: 20 };
 const SET_ASIDE = {
   cause: 'recordsSetAside',
   sentence: 'orders-0 lost 3',

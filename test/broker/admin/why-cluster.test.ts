@@ -199,9 +199,7 @@ it("asks the other brokers with the caller's rights only", {
   });
   // On a busy machine, a broker's first authentication can take longer than `why` waits for it.
   await expect.poll(() => groupsFor('root:secret')).toEqual({ seesPayroll: true, unasked: [] });
-  await expect
-    .poll(() => groupsFor('ops:secret'), { timeout: 30_000 })
-    .toEqual({ seesPayroll: false, unasked: [] });
+  await expect.poll(() => groupsFor('ops:secret')).toEqual({ seesPayroll: false, unasked: [] });
   expect(await groupsFor(null)).toEqual(refused('requires authentication'));
   expect(await groupsFor('app:secret')).toEqual(
     refused('requires the Describe permission on the cluster'),
@@ -255,7 +253,7 @@ it('reports the lag on other brokers only to a scraper that may describe the top
       denied: Math.max(...denied.map(([, count]) => Number(count))),
     };
   };
-  const poll = (user: string) => expect.poll(() => seenBy(user), { timeout: 30_000 });
+  const poll = (user: string) => expect.poll(() => seenBy(user));
   await poll('root:secret').toEqual({ orders: 3, salaries: 3, denied: 0 });
   await poll('ops:secret').toEqual({ orders: 3, salaries: 1, denied: 1 });
   // The coordinator leads one partition of each topic, and its own state is open to every scraper.

@@ -27,7 +27,7 @@ it('forgets a rejection once the client has authenticated, also after it has dis
   expect(await why()).toContain('was rejected by listener SASL_PLAINTEXT');
   await list('alice:secret');
   // An open connection hides the rejections, so the test waits until the broker has seen the disconnect.
-  await expect.poll(why, { timeout: 30_000 }).toMatch(/has no .*odradek-cli/);
+  await expect.poll(why).toMatch(/has no .*odradek-cli/);
 });
 
 it('keeps the rejections that an authentication does not resolve', () => {

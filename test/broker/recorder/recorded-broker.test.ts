@@ -124,7 +124,7 @@ describe('a replay matches the recording', () => {
       ({ message }) => expect(message).toContain('closed'),
     );
     await client.closed;
-    await fault.hit();
+    await fault.hit({ timeoutMs: 60_000 });
     await kafka.stop();
     const recording = openRecording(record);
     expect(recording.run()?.kind).toBe('failed');

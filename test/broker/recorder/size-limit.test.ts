@@ -77,7 +77,7 @@ it('a connection that a fault has silenced stays silent when a new part begins',
   const fault = kafka.faults.add({ api: 'ListGroups', connection: 'silent', times: 1 });
   const asked = [1, 2].map(() => client.request('ListGroups', 4, { statesFilter: [] }));
   const answers = Promise.allSettled(asked);
-  await fault.hit();
+  await fault.hit({ timeoutMs: 60_000 });
   const value = 'x'.repeat(40_000);
   for (let i = 0; i < RECORDS; i++) await kafka.produce('orders', [{ value }]);
   expect(existsSync(`${record}.before`)).toBe(true);

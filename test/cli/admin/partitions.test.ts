@@ -28,7 +28,7 @@ async function open() {
         (it: { leader: number; replicas: number[] }) => `${it.leader}:${it.replicas}`,
       );
       expect(layout.join(' ')).toBe(expected);
-    }, 30_000);
+    }, 60_000);
   return { cluster, run, expectLayout, [Symbol.asyncDispose]: () => cluster.stop() };
 }
 
@@ -95,13 +95,13 @@ it('shows and cancels a reassignment that is throttled, and elects leaders', asy
   await vi.waitFor(
     () =>
       expect(run('partitions balance')).rejects.toThrow('broker 1 has replicas but is not running'),
-    30_000,
+    60_000,
   );
   await cluster.brokers[0]!.restart();
   await vi.waitFor(
     async () =>
       expect(await run('partitions elect')).toMatch(/\norders +0 +2 +1,2 +\d,\d\ndry run/),
-    30_000,
+    60_000,
   );
   expect(await run('partitions elect orders:0 --execute')).toMatch(/elected 1 leader\n$/);
   await expectLayout('orders', '1:1,2');

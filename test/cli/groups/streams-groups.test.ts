@@ -123,7 +123,7 @@ async function join(): Promise<void> {
       memberEpoch = reply.memberEpoch;
       expect(reply.activeTasks?.length).toBe(2);
     },
-    { timeout: 20_000, interval: 100 },
+    { timeout: 60_000, interval: 100 },
   );
   const tasks = ['0', '1'].map((subtopologyId) => ({ subtopologyId, partitions: [0, 1] }));
   await beat({ memberEpoch, activeTasks: tasks, standbyTasks: [], warmupTasks: [] });

@@ -10,6 +10,8 @@ import { runCommand } from '../run-command.ts';
 
 vi.mock('../../../src/containers/image/runtime/local-broker.ts');
 
+// Without an address, `rpk` would prefer a broker that another test has started in this directory.
+vi.mock('../../../src/start/project/broker-entries.ts', () => ({ readBrokerEntries: () => [] }));
 vi.mock('../../../src/platform/net/listen.ts', { spy: true });
 
 let broker: Broker;
@@ -114,7 +116,8 @@ describe('rpk', () => {
   it('rpk cluster health asks the admin API of another container', async () => {
     vi.mocked(readLocalBroker).mockReturnValue(null);
     const { host } = new URL(broker.adminUrl!);
-    // This request comes first, because Vitest can take longer to transform the admin server than rpk waits.
+    // These requests come first, because Vitest can take longer to transform the admin server than rpk waits.
+    await fetch(`${broker.adminUrl}/v1/cluster/health_overview`);
     const response = await fetch(`${broker.adminUrl}/v1/status/ready`);
     expect(await response.json()).toEqual({ status: 'ready' });
     expect(await run(`rpk cluster health -X admin.hosts=${host}`)).toMatch(/^Healthy: +true/m);

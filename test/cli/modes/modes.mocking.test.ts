@@ -207,7 +207,9 @@ describe('overrides', () => {
           value.split(',').every((it) => actual?.includes(it)) && !isLost && !hasOtherRoles;
         if (!isApplied && error === null && !warnings.some((it) => it.includes(key)))
           silent.push(key);
-        if (isApplied) expect(warnings.join('\n')).not.toContain(`--override ${key}`);
+        // The next test expects the warning that this override defeats --short-waits.
+        if (isApplied && !(key === 'odradek.short.waits' && args.includes('--short-waits')))
+          expect(warnings.join('\n')).not.toContain(`--override ${key}`);
       }
       expect(silent).toEqual([]);
     },

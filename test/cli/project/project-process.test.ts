@@ -144,7 +144,7 @@ it('restart keeps the addresses, the variables and the data, and --fresh deletes
 
   mkdirSync(join(subfolder, '.git'));
   expect((await odradek('stop')).code).toBe(1);
-}, 180_000);
+});
 
 it('a restart leaves the broker running after a mistake in its files, or else says how to get it back', async () => {
   const write = (text: string) => writeFileSync(join(root, 'broker.properties'), text);
@@ -173,7 +173,7 @@ it('a restart leaves the broker running after a mistake in its files, or else sa
     code: 1,
     stderr: expect.stringContaining(`run odradek start --detach with its options in ${root}\n`),
   });
-}, 180_000);
+});
 
 it.each([
   ['--port TAKEN', 'the port is in use'],
@@ -219,7 +219,7 @@ it("start --fresh replaces a broker's data with that of a cluster, which can be 
     const result = await odradek(line);
     expect(result.code, result.stderr).toBe(0);
   }
-}, 180_000);
+});
 
 it('the command that startup suggests quotes a path with a space', async () => {
   const directory = join(root, 'my blog');

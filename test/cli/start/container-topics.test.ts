@@ -60,7 +60,7 @@ it('ODRADEK_TOPICS_FILE waits for enough brokers, but not at a restart', async (
   await first.stop();
   const again = await startNode(1, variables);
   expect(await ask(again, 'consume orders --from-beginning --exit')).toBe('a\n');
-}, 180_000);
+});
 
 it('a node with a topics file restarts while a partition has no leader', async () => {
   const first = await startNode(1, {});
@@ -73,7 +73,7 @@ it('a node with a topics file restarts while a partition has no leader', async (
   const again = await startNode(1, { ODRADEK_TOPICS_FILE: 'topics.json' });
   await again.serving();
   await expect.poll(() => again.output).toContain('orders has a partition without a leader');
-}, 180_000);
+});
 
 it('KAFKA_CREATE_TOPICS creates a topic when its brokers have joined', async () => {
   const first = await startNode(1, { KAFKA_CREATE_TOPICS: 'wide:1:2,narrow:1:1,widest:1:3' });
@@ -83,4 +83,4 @@ it('KAFKA_CREATE_TOPICS creates a topic when its brokers have joined', async () 
   await expect.poll(() => ask(first, 'topics list'), PATIENTLY).toContain('wide');
   expect(await replicasOf(first, 'wide')).toBe('2');
   expect(await first.stop()).toBe(0);
-}, 180_000);
+});

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import type { ResponseOf } from '../../simulator/messages.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from '../../simulator/topics.ts';
@@ -17,8 +17,8 @@ let directory = '';
 let controllerPort = 0;
 type Node = { readonly program: Program; readonly port: number };
 const nodes: Map<number, Node> = new Map();
-beforeAll(async () => {
-  buildProgram();
+beforeAll(buildProgram);
+beforeEach(async () => {
   directory = temporaryDirectory();
   controllerPort = await freePort();
   await start(1);
@@ -26,7 +26,7 @@ beforeAll(async () => {
   await start(2);
   await start(3);
 });
-afterAll(killAll);
+afterEach(killAll);
 
 /** Starts a node. Node 1 is also the controller. */
 async function start(nodeId: number): Promise<void> {
@@ -119,26 +119,33 @@ async function restartAll(): Promise<void> {
   }
 }
 
-it('internal topics gain replicas as brokers join, and an operator can remove them', async () => {
+/** Waits for three replicas of the internal topics, and then leaves only node 1 with the offsets. */
+async function removeAddedReplicas(): Promise<void> {
   await untilReplicated(INTERNAL, 3);
   const partitions = (await partitionsOf(INTERNAL.slice(0, 1))).map(({ partitionIndex }) => {
     return { partitionIndex, replicas: [1] };
   });
   const topics = [{ name: INTERNAL[0]!, partitions }];
   const answer = await withClient(1, (client) =>
-    client.requestAny('AlterPartitionReassignments', 0, { topics, timeoutMs: 5000 }),
+    client.requestAny('AlterPartitionReassignments', 0, { topics, timeoutMs: TIMEOUT_MS }),
   );
   expect(answer).toMatchObject({ errorCode: ErrorCode.NONE });
   await untilReplicated(INTERNAL.slice(0, 1), 1);
-});
+}
+
+it(
+  'internal topics gain replicas as brokers join, and an operator can remove them',
+  removeAddedReplicas,
+);
 
 it('a producer’s earlier batches are deduplicated after all brokers have restarted', async () => {
+  await removeAddedReplicas();
   const assignments = NODE_IDS.map((leader, partitionIndex) => {
     return { partitionIndex, brokerIds: [leader, ...NODE_IDS.filter((id) => id !== leader)] };
   });
   const topic = { name: 't', numPartitions: -1, replicationFactor: -1, assignments };
   await withClient(1, (client) =>
-    client.request('CreateTopics', 7, { topics: [topic], timeoutMs: 5000 }),
+    client.request('CreateTopics', 7, { topics: [topic], timeoutMs: TIMEOUT_MS }),
   );
   for (const { partitionIndex } of assignments) {
     for (let i = 0; i < 5; i++) expect(await produce(partitionIndex, i)).toBe(i);

@@ -140,7 +140,7 @@ it('a cluster outlives a killed broker, starts it again on SIGUSR2, and fails wi
   expect(read.stdout.toString()).toBe('before\nafter\n');
   for (const pid of membersOf(program)) process.kill(pid, 'SIGKILL');
   expect(await program.ended).toBe(1);
-}, 180_000);
+});
 
 it('a broker keeps its admin port when SIGUSR2 starts it again', async () => {
   const dataDir = temporaryDirectory();
@@ -154,7 +154,7 @@ it('a broker keeps its admin port when SIGUSR2 starts it again', async () => {
   await expect.poll(() => program.output, PATIENT).toContain('broker 1 is running again');
   expect((await fetch(`${adminUrl}/metrics`)).status).toBe(200);
   await program.stop();
-}, 180_000);
+});
 
 it('odradek testing brokers stops, kills and restarts a broker', async () => {
   const program = new Program([...START, '--brokers', '3', '--testing']);
@@ -168,4 +168,4 @@ it('odradek testing brokers stops, kills and restarts a broker', async () => {
     expect(await brokers('restart', '2')).toBe('broker 2 is running\n');
   }
   await expect(brokers('kill', '7')).rejects.toThrow('there is no broker 7');
-}, 180_000);
+});

@@ -8,6 +8,7 @@ import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { buildProgram } from '../../cli/program-process.ts';
 import { accepts } from '../../support/accepts.js';
+import { waitUntil } from '../../support/progress.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { DockerRun, IMAGE } from './docker-client.ts';
 import { clientOf, produce, REGISTRY, STORE, SuiteNetwork } from './suite-network.ts';
@@ -34,6 +35,8 @@ const daemon = createServer(async (request, response) => {
   socket.on('data', (chunk) => (input += chunk)).on('end', () => socket.end(input.toUpperCase()));
 });
 const routes = (): string[] => seen.map(({ route }) => route);
+/** A script that is between two polls finds a copied file only after the response to the copy. */
+const untilMoved = () => waitUntil(() => routes().includes('POST /containers/real/start'));
 
 beforeAll(async () => {
   buildProgram();
@@ -156,7 +159,7 @@ it.each([
   const { id } = await run.waiting();
   await run.copy(id, path, 'listeners=PLAINTEXT://:9092');
   await run.copy(id, 'start.sh', script);
-  expect(routes()).toContain('POST /containers/real/start');
+  await untilMoved();
   await run.printed(`it has its own /${path} (--replace-all replaces it)`);
 });
 
@@ -180,7 +183,7 @@ it.each([
 ])('a start script that is not basic goes to the daemon by default: %s', async (script) => {
   const { id } = await run.waiting();
   await run.copy(id, 'start.sh', `${script}\n/etc/kafka/docker/run`);
-  expect(routes()).toContain('POST /containers/real/start');
+  await untilMoved();
 });
 
 it.each(['[ -f /opt/kafka/kafka.Kafka ]', '. /etc/kafka/docker/configure'])(
@@ -188,7 +191,7 @@ it.each(['[ -f /opt/kafka/kafka.Kafka ]', '. /etc/kafka/docker/configure'])(
   async (script) => {
     const { id } = await run.waiting({ Image: 'apache/kafka-native:4.2.0' });
     await run.copy(id, 'start.sh', `${script}\n/etc/kafka/docker/run`);
-    expect(routes()).toContain('POST /containers/real/start');
+    await untilMoved();
   },
 );
 

@@ -18,12 +18,10 @@ it('a container that stops during a slow acknowledgement causes no notFlushed', 
   const admin = clientOf(kafka).admin();
   await admin.createTopics({ topics: [{ topic: 'orders' }] });
   const sent = produce(clientOf(kafka, { retry: { retries: 0 } }), 'orders').catch(String);
-  await expect
-    .poll(() => admin.fetchTopicOffsets('orders'), { timeout: 30_000 })
-    .toMatchObject([{ high: '1' }]);
+  await expect.poll(() => admin.fetchTopicOffsets('orders')).toMatchObject([{ high: '1' }]);
   await run.call(`POST /containers/${kafka.id}/stop`);
   await Promise.all([sent, admin.disconnect()]);
   const output = await run.end();
   expect(output).toContain('acknowledgements took up to 2000 ms');
   expect(output).toContain('odradek audit: no loss, no risk');
-}, 120_000);
+});

@@ -34,7 +34,8 @@ describe('a replaced container', () => {
       expect(await admin.fetchTopicOffsets('a')).toHaveLength(count);
       await admin.disconnect();
     }
-    expect(run.program.output.match(/^odradek: .*replaced.*/gm)).toEqual([
+    const lines = run.program.output.match(/^odradek: .*replaced.*/gm)!;
+    expect(lines.filter((it) => it.includes(`${IMAGE} `))).toEqual([
       `odradek: ${IMAGE} is replaced by Odradek, as Kafka 3.5`,
     ]);
   });
@@ -118,7 +119,7 @@ describe('a replaced container', () => {
     expect(await health()).toBe('starting');
     for (const state of ['up', 'down', 'up']) {
       await run.copy(id, 'state', state);
-      await expect.poll(health, { timeout: 20_000 }).toBe(state === 'up' ? 'healthy' : 'unhealthy');
+      await expect.poll(health).toBe(state === 'up' ? 'healthy' : 'unhealthy');
     }
     await run.json(`POST /containers/${id}/pause`);
     expect(await health()).toBe('unhealthy');

@@ -190,9 +190,10 @@ it('a single broker loses the acknowledgement of a transactional write without c
   const shop = await RawClient.open({ bootstrapServers: `127.0.0.1:${broker.listeners[0]!.port}` });
   const producer = await shop.init();
   await shop.begin(producer);
+  const endOffset = await shop.list('latest');
   await inject('write', 'loseAck');
   expect(await shop.produce(['a'], producer)).toBe(ErrorCode.REQUEST_TIMED_OUT);
-  expect(await shop.list('latest')).toBe(1);
+  expect(await shop.list('latest')).toBe(endOffset + 1);
   await inject('write', 'dropConnection');
   expect(await shop.produce(['a'], producer)).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
 });
@@ -281,7 +282,7 @@ describe('an eviction and a failed write in a transaction', () => {
   it('the member is evicted after the write has been retried', async () => {
     const { commit, send } = await prepare();
     await send();
-    await expect.poll(send, { timeout: 10_000 }).toBe(ErrorCode.NONE);
+    await expect.poll(send).toBe(ErrorCode.NONE);
     expect(await commit()).toBe('UNKNOWN_MEMBER_ID');
   });
 });

@@ -239,7 +239,7 @@ it('after a failed fetch, a member is stalled while it keeps running without a c
   expect((await closed.faults()).map((it) => it.isStalled)).toEqual([undefined]);
   await commit(1);
   await waitUntil(async () => !(await faults())[0]!.isStalled, 'the recovery');
-}, 90_000);
+});
 
 it('the traffic shows a group that has committed all records but the last', async () => {
   const { api, send, subscribe, read, commit } = await start({ type: 'outage' }, 'bills shop');

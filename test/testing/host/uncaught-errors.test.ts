@@ -47,4 +47,4 @@ it('an uncaught error ends only its broker or cluster, and ends the host if it i
   await plant(hostUrl, '/throw');
   expect(await exit).toEqual([1, null]);
   expect(await errors).toContain('Error: a planted bug');
-}, 120_000);
+});

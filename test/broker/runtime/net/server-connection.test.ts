@@ -70,7 +70,7 @@ describe('a server connection', () => {
     served.socket.on('woken', () => told.push('woken'));
     const frame = frameOf('one');
     client.write(frame.subarray(0, 5));
-    await expect.poll(() => served.socket.bytesRead, { timeout: 20_000 }).toBe(5);
+    await expect.poll(() => served.socket.bytesRead).toBe(5);
     client.write(frame.subarray(5));
     await once(served.socket, 'woken');
     expect(told).toEqual(['7: one', 'woken']);

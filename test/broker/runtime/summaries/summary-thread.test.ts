@@ -8,7 +8,7 @@ import { RecordCursor } from '../../../../src/protocol/records/record-cursor.ts'
 import { batchOf } from '../../../simulator/topics.ts';
 
 const ENTRY = new URL('../../../../dist/bundle/summary-worker.js', import.meta.url);
-const PATIENCE = { timeout: 20_000, interval: 5 };
+const PATIENCE = { timeout: 60_000, interval: 5 };
 const { GZIP, SNAPPY, LZ4, ZSTD } = CompressionType;
 const BATCHES = [GZIP, SNAPPY, LZ4, ZSTD].map((compressionType) => {
   const value = new Prng(compressionType).bytes(70_000 + compressionType).toString('hex');

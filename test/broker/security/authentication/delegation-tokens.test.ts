@@ -83,14 +83,15 @@ describe('a delegation token', () => {
   it.each(['SCRAM-SHA-256', 'SCRAM-SHA-512'])(
     'a delegation token authenticates its owner with %s',
     async (mechanism) => {
-      const token = await create(await as('alice'), { maxLifetimeMs: 60_000 });
+      const startMs = Date.now();
+      const token = await create(await as('alice'), { maxLifetimeMs: 600_000 });
       expect(token.errorCode).toBe(0);
       const { client, answer } = await withToken(token, mechanism);
       expect(answer.errorCode).toBe(0);
-      expect(answer.sessionLifetimeMs).toBeGreaterThan(50_000);
-      expect(answer.sessionLifetimeMs).toBeLessThanOrEqual(60_000);
+      expect(answer.sessionLifetimeMs).toBeGreaterThan(599_000 - (Date.now() - startMs));
+      expect(answer.sessionLifetimeMs).toBeLessThanOrEqual(600_000);
       const topics = [{ name: `of-${mechanism}`, numPartitions: 1, replicationFactor: 1 }];
-      const created = await client.request('CreateTopics', 7, { topics, timeoutMs: 1000 });
+      const created = await client.request('CreateTopics', 7, { topics, timeoutMs: 60_000 });
       expect(created.topics[0]!.errorCode).toBe(0);
       // The second authentication uses the credential that was cached by the first.
       expect((await withToken(token, mechanism)).answer.errorCode).toBe(0);

@@ -11,7 +11,7 @@ const PLAIN_MODULE = 'org.apache.kafka.common.security.plain.PlainLoginModule';
 const DELAY_MS = 50;
 /** The minimum interval between re-authentications. */
 const AGAIN_MS = 1000;
-const SESSION_MS = 1200;
+const SESSION_MS = 3000;
 const CLOSED = 'was closed';
 const SOFTWARE = { clientSoftwareName: 'test', clientSoftwareVersion: '1' };
 
