@@ -166,6 +166,6 @@ export function changesOf(disk: Disk, action: (disk: Disk) => void): string {
       return result;
     };
   };
-  action(new Proxy(disk, { get }));
+  action(new Proxy<Disk>(disk, { get }));
   return lines.join('\n');
 }

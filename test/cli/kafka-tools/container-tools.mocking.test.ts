@@ -17,7 +17,9 @@ vi.mock('../../../src/platform/net/listen.ts', { spy: true });
 let broker: Broker;
 
 beforeAll(async () => {
-  broker = await startBroker({ port: 0, memory: true, adminPort: 0 });
+  // Loading a command can stall this process for longer than the default session lasts.
+  const config = { 'broker.session.timeout.ms': 600_000 };
+  broker = await startBroker({ port: 0, memory: true, adminPort: 0, config });
 });
 beforeEach(() => {
   vi.mocked(readLocalBroker).mockReturnValue({
@@ -116,8 +118,7 @@ describe('rpk', () => {
   it('rpk cluster health asks the admin API of another container', async () => {
     vi.mocked(readLocalBroker).mockReturnValue(null);
     const { host } = new URL(broker.adminUrl!);
-    // These requests come first, because Vitest can take longer to transform the admin server than rpk waits.
-    await fetch(`${broker.adminUrl}/v1/cluster/health_overview`);
+    // This request comes first, because Vitest can take longer to transform the admin server than rpk waits.
     const response = await fetch(`${broker.adminUrl}/v1/status/ready`);
     expect(await response.json()).toEqual({ status: 'ready' });
     expect(await run(`rpk cluster health -X admin.hosts=${host}`)).toMatch(/^Healthy: +true/m);
