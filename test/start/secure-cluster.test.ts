@@ -131,7 +131,8 @@ it('three nodes with TLS and SASL between them elect a leader, replicate, and fo
     await createTopicOverTcp(client, `t${i}`, { replicationFactor: 3 });
   await produce(clients, 't0');
   await expect.poll(() => isrOf(clients[0]!, 't0'), { timeout: 120_000 }).toBe(3);
-  expect(warnings).toEqual([]);
+  // A node that starts well before its peers warns that it waits for them.
+  expect(warnings.filter((it) => !it.includes('is waiting for the metadata quorum'))).toEqual([]);
   await Promise.all(clients.map((client) => client.close()));
 });
 
