@@ -26,7 +26,9 @@ type ProviderClass = {
 };
 
 const PACKAGE = 'org.apache.kafka.common.config.provider.';
-const VARIABLE = /\$\{([^}]*?):(?:([^}]*?):)?([^}]*?)\}/g;
+/** Apache Kafka ends the path at its first colon. On Windows, that would leave only the drive letter of an absolute path. */
+const DRIVE = process.platform === 'win32' ? String.raw`(?:[A-Za-z]:[\\/])?` : '';
+const VARIABLE = new RegExp(String.raw`\$\{([^}]*?):(?:(${DRIVE}[^}]*?):)?([^}]*?)\}`, 'g');
 
 const PROVIDER_CLASSES: { readonly [className: string]: ProviderClass } = {
   [`${PACKAGE}EnvVarConfigProvider`]: {
