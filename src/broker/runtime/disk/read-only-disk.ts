@@ -53,6 +53,11 @@ export class ReadOnlyDisk implements Disk {
     this.handles.delete(handle);
   }
 
+  /** Closes the files that a dry run has left open, because it does not shut its logs down. */
+  closeAll(): void {
+    for (const handle of this.handles.keys()) this.close(handle);
+  }
+
   sizeBytes(handle: FileHandle): number {
     return sizeOf(this.get(handle).file);
   }

@@ -85,13 +85,25 @@ export function verifyDirectory(
   path: string,
   onLog: (name: string, count: number) => void = () => {},
 ): VerificationResult {
+  const readOnly = new ReadOnlyDisk();
+  try {
+    return verifyFiles(readOnly, path, onLog);
+  } finally {
+    readOnly.closeAll();
+  }
+}
+
+function verifyFiles(
+  readOnly: ReadOnlyDisk,
+  path: string,
+  onLog: (name: string, count: number) => void,
+): VerificationResult {
   const directory = resolve(path);
   if (!existsSync(directory) || !statSync(directory).isDirectory()) {
     throw new UserError(`${path} is not a directory`);
   }
   checkStopped(directory);
   const isClean = existsSync(join(directory, CLEAN_SHUTDOWN_FILE));
-  const readOnly = new ReadOnlyDisk();
   const disk = withPendingChanges(readOnly, [directory]);
   const warnings: string[] = [];
   const problems = checkNodeFiles(disk, directory, isClean);
