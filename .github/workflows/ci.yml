@@ -28,6 +28,8 @@ jobs:
         os: [ubuntu-latest, macos-latest, windows-latest]
         # The oldest supported version, and each even major version since.
         node: ["20.19.0", "22", "24", "26"]
+        # On Windows, Node 20 keeps the name of a deleted file until it is closed, and some tests delete open files.
+        exclude: [{ os: windows-latest, node: "20.19.0" }]
     steps:
       - uses: actions/checkout@v6
         with:
