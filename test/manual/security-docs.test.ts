@@ -12,7 +12,10 @@ import { runCommand } from '../cli/run-command.ts';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const page = readFileSync(new URL('../../docs/operating/security.md', import.meta.url), 'utf8');
-const keystores = fileURLToPath(new URL('../fixtures/keystores', import.meta.url));
+const keystores = fileURLToPath(new URL('../fixtures/keystores', import.meta.url)).replaceAll(
+  '\\',
+  '/',
+);
 const directory = temporaryDirectory();
 let broker: Broker | undefined;
 

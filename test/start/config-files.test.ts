@@ -24,7 +24,7 @@ beforeAll(() => {
 /** Writes a server.properties with one comment line followed by `lines`, and returns its path. */
 function write(...lines: readonly string[]): string {
   const file = join(directory, 'server.properties');
-  writeFileSync(file, ['# a comment', ...lines].join('\n'));
+  writeFileSync(file, ['# a comment', ...lines].join('\n').replaceAll('\\', '\\\\'));
   return file;
 }
 
@@ -207,7 +207,6 @@ describe('config.providers', () => {
     const provider = 'org.apache.kafka.common.config.provider.';
     writeFileSync(join(directory, 'secrets'), 'partitions=6');
     writeFileSync(join(directory, 'dir'), '/data');
-    const file = join(directory, 'providers.properties');
     const lines = [
       'config.providers=f,d',
       `config.providers.f.class=${provider}FileConfigProvider`,
@@ -215,8 +214,7 @@ describe('config.providers', () => {
       `num.partitions=\${f:${directory}/secrets:partitions}`,
       `log.dirs=\${d:${directory}:dir}/a`,
     ];
-    writeFileSync(file, lines.join('\n'));
-    const config = read(file);
+    const config = read(write(...lines));
     expect(config.int('num.partitions')).toBe(6);
     expect(config.logDirs).toEqual(['/data/a']);
   });

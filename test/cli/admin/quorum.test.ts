@@ -34,7 +34,7 @@ function writeConfig(nodeId: number): void {
     'controller.listener.names=CONTROLLER',
     // Both controllers are listed, so that neither node assumes that it is standalone.
     `controller.quorum.bootstrap.servers=${controllerOf(1)},${controllerOf(2)}`,
-    `log.dirs=${join(directory, `data-${nodeId}`)}`,
+    `log.dirs=${join(directory, `data-${nodeId}`).replaceAll('\\', '/')}`,
   ];
   writeFileSync(configFileOf(nodeId), `${lines.join('\n')}\n`);
 }

@@ -17,7 +17,8 @@ let root = '';
 let lines: string[] = [];
 
 beforeEach(() => {
-  root = temporaryDirectory();
+  // A backslash would be an escape in a properties file.
+  root = temporaryDirectory().replaceAll('\\', '/');
   lines = [];
   vi.spyOn(console, 'log').mockImplementation((line: string) => lines.push(line));
 });
@@ -99,7 +100,7 @@ describe('odradek format', () => {
   });
 
   it('formats a usable directory for a node without a controller listener', async () => {
-    const dataDir = join(root, 'data');
+    const dataDir = `${root}/data`;
     const configFile = join(root, 'server.properties');
     writeFileSync(configFile, `listeners=PLAINTEXT://127.0.0.1:0\nlog.dirs=${dataDir}\n`);
     await format('--standalone');
@@ -247,7 +248,7 @@ describe('odradek format', () => {
     writeConfig();
     writeFileSync(join(root, 'b'), '');
     await expect(format('-s')).rejects.toThrow(
-      `log.dirs: ${root}/b cannot be used: ${root}/b exists and is not a directory`,
+      `log.dirs: ${root}/b cannot be used: ${join(root, 'b')} exists and is not a directory`,
     );
   });
 
