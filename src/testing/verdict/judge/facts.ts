@@ -34,7 +34,7 @@ type AllFacts = {
   readonly killed: YesOrNo;
   /** Whether a test's timeout may have cut off a producer that was waiting for one slow acknowledgement after another. */
   readonly cutOff: YesOrNo;
-  /** Whether the group's library has the trait `keepsRevokedRecords`. */
+  /** Whether the group's library keeps the records of a revoked partition, or takes it for its own until a rebalance ends. */
   readonly keepsRevoked: YesOrNo;
   /** Whether `--expect-keys` or `--expect-values` compares the worker's output with its input. */
   readonly compared: YesOrNo;

@@ -50,13 +50,17 @@ export function surveyFinding(
     fault: inject ?? 'none',
     killed: yesIf(isCapped || (inject === 'killWorker' && faults.length > 0)),
     cutOff: yesIf(timedOut || (exitStatus !== 0 && hasAwaitedAck)),
-    keepsRevoked: yesIf(
-      readersOf(trial).some(
-        (it) => it.group === group && hasTrait(it.library, 'keepsRevokedRecords'),
-      ),
-    ),
+    keepsRevoked: yesIf(readersOf(trial).some((it) => it.group === group && mayCommitRevoked(it))),
     role: roleOfRefused(baseline, findRefusedWriter(baseline, trial, finding)),
   };
+}
+
+/**
+ * Returns whether the library can make a correct application commit for a revoked partition. One that fails such a commit
+ * itself still has its old assignment while it awaits the SyncGroup response, but already sends the new generation.
+ */
+function mayCommitRevoked({ library }: Reader): boolean {
+  return hasTrait(library, 'keepsRevokedRecords') || hasTrait(library, 'failsCommitsLocally');
 }
 
 /** Returns the option that names a finding. */

@@ -55,6 +55,7 @@ it.each<[string, Run, Usual, Facts]>([
   ['a failed test whose producer has not', { ...FAILS, faults: [{}, { isLastWrite: true }] }, {}, { cutOff: 'no' }],
   ["a failed test with another client's last write", { ...FAILS, faults: [{ isLastWrite: true, clientId: 'other' }] }, {}, { cutOff: 'yes' }],
   ['a library that keeps revoked records', { readers: [MAILER, { ...BILLING, library: 'platformatic' }] }, {}, { keepsRevoked: 'yes' }],
+  ['a library that checks its assignment before a commit', { readers: [{ ...BILLING, library: 'aiokafka' }] }, {}, { keepsRevoked: 'yes' }],
   ['such a library in another group', { readers: [{ ...MAILER, library: 'platformatic' }, BILLING] }, {}, { keepsRevoked: 'no' }],
   ['a refused output', REFUSED, {}, { role: 'handler' }],
   ['a refused write that a group reads', REFUSED, { readers: [BILLING, MAILER] }, { role: 'unknown' }],
