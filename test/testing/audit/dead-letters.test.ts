@@ -69,3 +69,25 @@ it.each([
     expect(judge('ab', other, usual, 2)).toBe(expected);
   },
 );
+
+it.each([
+  ['nothing', null, []],
+  ['the refused record', 1, ['sendErrorIgnored']],
+])("a relay that commits %s is judged by that, and not by a test's group", (_, offset, kinds) => {
+  const audit = new Audit();
+  const usual = { recordCount: 2, isOutput: true, isOneToOne: true };
+  audit.model.outputs.observer = { onStored: () => {}, findUsual: () => usual };
+  const { commits, partitions } = audit.model;
+  const history = partitions.of(NAME);
+  send(audit, batchOf(['a', 'b']), { offset: 0 });
+  for (const groupId of ['relay', 'test'])
+    commits.onAssigned(groupId, commits.members.of(groupId, 'm', CLIENT), [history], false);
+  audit.apply({ type: 'fetched', client: CLIENT, name: history.name, offset: 0 });
+  deliver(audit, CLIENT, history.name, 2, true);
+  const bills = { topic: 'bills', topicId: 'bills', partition: 0 };
+  send(audit, batchOf(['a']), { name: bills, errorCode: ErrorCode.INVALID_RECORD });
+  const common = { client: CLIENT, memberId: 'm', history, wallMs: 0, isCompacted: () => false };
+  commit(audit, { ...common, groupId: 'test', offset: 2 });
+  if (offset !== null) commit(audit, { ...common, groupId: 'relay', offset });
+  expect(audit.report(0).risks.map(({ kind }) => kind)).toEqual(kinds);
+});

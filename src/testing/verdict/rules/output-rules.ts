@@ -1,5 +1,6 @@
 /** Finds the output that an application has given up: `sendErrorIgnored` and `notFlushed`. */
 
+import { groupBy } from '../../../base/collections/maps.ts';
 import { formatName, formatPartition } from '../../../broker/core/why/formatting.ts';
 import { errorName } from '../../../protocol/error-codes.ts';
 import type { Evidence } from '../findings/finding-kinds.ts';
@@ -36,7 +37,11 @@ export function findUnknownFates(model: Flow): string[] {
 /** Judges a refused write whose application has stopped before it has committed all that it had fetched. */
 function isPassedOver(model: Flow, write: OpenWrite): boolean {
   if (write.errorCode === null || write.transaction !== null || isCommitted(write)) return false;
-  return isOutrun(write, committedInputCount(model, write));
+  // A test's own group may read the input too, so only what every group has committed proves anything.
+  const counts = [...groupBy(write.inputs, ({ progress }) => progress.groupId).values()].map(
+    (inputs) => committedInputCount(model, { ...write, inputs }),
+  );
+  return isOutrun(write, Math.min(...counts));
 }
 
 function writesWithFate(model: Flow, fate: 'dropped' | 'unknown'): OpenWrite[] {
