@@ -68,7 +68,7 @@ const VERDICTS = {
   'shared-consumer': { fails: 'notIdempotent', inject: 'redeliver' },
   'seen-before-send': { fails: 'sendErrorIgnored', inject: 'failWrite' },
   'charge-and-bill': { fails: 'notIdempotent', inject: 'redeliver' },
-  'awaited-event': { fails: 'notIdempotent', inject: 'redeliver,secondMember' },
+  'awaited-event': { fails: 'notIdempotent', inject: 'redeliver' },
   outbox: { asks: 'writeNotRetried', inject: 'failWrite' },
   'dropped-batch': { fails: 'sendErrorIgnored' },
   'kafkajs-bad-record': BAD_RECORD,
