@@ -39,7 +39,7 @@ function empty(directory: string): void {
 it('verify checks and repairs each node, and ends with the verdict', async () => {
   const sound = { verdict: 'no damage found in 3 directories', exitCode: 0 };
   expect(await verify()).toMatchObject(sound);
-  const segment = `${node(2)}/orders-0/${'0'.repeat(20)}.log`;
+  const segment = join(node(2), 'orders-0', `${'0'.repeat(20)}.log`);
   writeFileSync(segment, readFileSync(segment, 'latin1').replace('first', 'fixst'), 'latin1');
   const found = await verify();
   expect(found).toMatchObject({ verdict: `damage found in ${node(2)}`, exitCode: 1 });

@@ -1,6 +1,6 @@
 /** `odradek verify` and its repair, on directories that a simulated broker or an earlier release has written. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, normalize } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { Disk } from '../../../src/broker/log/disk.ts';
 import { repairFiles } from '../../../src/broker/runtime/offline/repair-directory.ts';
@@ -134,7 +134,7 @@ it('shows what a repair would drop, and drops it only with --execute', async () 
   sim.stop();
   flipBatch(sim.disk, segment(4), 1);
   saveDisk(sim.disk);
-  const path = segment(4, root);
+  const path = normalize(segment(4, root));
   const before = readFileSync(path);
   expect(await verify('--repair')).toEqual({
     output: expect.stringContaining(`--execute would drop offsets 5 to 5 of ${path}`),

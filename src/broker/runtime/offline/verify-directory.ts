@@ -4,7 +4,7 @@
  */
 
 import { existsSync, readdirSync, statSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join, resolve, sep } from 'node:path';
 import { messageOf } from '../../../base/error-message.ts';
 import type { BrokerLogger } from '../../../base/logger.ts';
 import { UserError } from '../../../base/user-error.ts';
@@ -87,10 +87,21 @@ export function verifyDirectory(
 ): VerificationResult {
   const readOnly = new ReadOnlyDisk();
   try {
-    return verifyFiles(readOnly, path, onLog);
+    return withNativePaths(verifyFiles(readOnly, path, onLog));
   } finally {
     readOnly.closeAll();
   }
+}
+
+/** The log layer joins names with a slash, also on Windows. */
+function withNativePaths(result: VerificationResult): VerificationResult {
+  const native = (text: string): string => text.replaceAll('/', sep);
+  return {
+    ...result,
+    changes: result.changes.map(native),
+    problems: result.problems.map((it) => ({ ...it, path: native(it.path) })),
+    drops: result.drops.map((it) => ({ ...it, path: native(it.path) })),
+  };
 }
 
 function verifyFiles(
