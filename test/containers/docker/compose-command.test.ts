@@ -65,6 +65,9 @@ async function compose(line: string, docker: Docker = {}): Promise<Outcome> {
     setImmediate(() => child.emit('exit', docker.isFileInvalid ? 15 : 0, null));
     return child;
   };
+  // On Windows, a program that is not on the PATH would be started through cmd.exe.
+  writeFileSync(join(directory, 'docker.exe'), '');
+  vi.stubEnv('PATH', directory);
   vi.stubEnv('ODRADEK_KEEP', undefined);
   vi.stubEnv('ODRADEK_CACHE', temporaryDirectory('cache'));
   vi.spyOn(childProcess, 'execFile').mockImplementation(execFile as never);
