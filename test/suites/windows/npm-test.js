@@ -5,7 +5,7 @@
 // docs/reference/platforms.md lists the tests that fail because of Wine.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, mkdirSync, openSync, realpathSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, openSync, realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findProgram, root, run, temporaryDirectory } from '../../support/run.js';
 import { driveC, nodeExe, setUpWine, stopWine, wineEnvironment } from './wine.js';
@@ -16,7 +16,8 @@ const checkout = join(driveC, 'odradek');
 function installNode() {
   const directory = join(driveC, 'nodejs');
   const npm = join(realpathSync(findProgram('npm')), '..', '..');
-  cpSync(npm, join(directory, 'node_modules', 'npm'), { recursive: true, dereference: true });
+  const copy = join(directory, 'node_modules', 'npm');
+  if (!existsSync(copy)) cpSync(npm, copy, { recursive: true, dereference: true });
   for (const name of ['npm.cmd', 'npx.cmd']) cpSync(join(npm, 'bin', name), join(directory, name));
   cpSync(nodeExe, join(directory, 'node.exe'));
   // Wine 8 refuses the socket option for keep-alive delays, which fails every `fetch` with "connect UNKNOWN".
