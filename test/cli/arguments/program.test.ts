@@ -43,7 +43,7 @@ describe('rejects invalid arguments with the reason', () => {
     [
       'start --memory --override process.roles=broker --override node.id=4 ' +
         '--override controller.quorum.voters=1@127.0.0.1:1 ' +
-        '--override controller.listener.names=CONTROLLER',
+        '--override controller.listener.names=CONTROLLER --port 0',
       'Run format first (odradek format --help)',
     ],
     ['start --log-level loud', 'Allowed choices are debug, info, warn, error, silent.'],

@@ -25,6 +25,7 @@ import * as children from '../../../src/start/children/spawn-start.ts';
 import * as control from '../../../src/start/detached/control-server.ts';
 import * as detached from '../../../src/start/detached/spawn-detached.ts';
 import { Launch } from '../../../src/start/launch.ts';
+import { SHORT_WAITS_VARIABLE } from '../../../src/start/short-waits.ts';
 import * as controlled from '../../../src/testing/control/controlled-broker.ts';
 import { BrokerHost } from '../../../src/testing/host/broker-host.ts';
 
@@ -112,6 +113,8 @@ export async function tryMode(mode: Mode, args: readonly string[]): Promise<Outc
     if (!hasReached) outcome.error = (error as Error).message;
   } finally {
     vi.restoreAllMocks();
+    // `run --short-waits` sets the variable for its command.
+    delete process.env[SHORT_WAITS_VARIABLE];
   }
   return outcome;
 }
