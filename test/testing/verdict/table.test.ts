@@ -66,7 +66,7 @@ const CONDITIONS: Readonly<Record<string, string>> = {
     'except after `redeliver` and `secondMember`',
   'killed no': 'unless the worker was killed',
   'cutOff no': 'unless a timeout may have cut off a producer that was waiting',
-  'keepsRevoked no': 'except in kafka-go and @platformatic/kafka',
+  'keepsRevoked no': 'except in kafka-go, aiokafka and @platformatic/kafka',
 };
 
 /** These findings explain a failed command, so the table's `failure` rows decide them. */
