@@ -11,7 +11,7 @@ import { parseZookeeperConnect } from '../image/server-list.ts';
 import { dataDirNames } from '../stack/brokers/data-dir-names.ts';
 import type { ComposeProject } from './file/project.ts';
 import type { ComposeService } from './file/service.ts';
-import { peerListsOf } from './script-text.ts';
+import { configText, peerListsOf } from './script-text.ts';
 import { imageOf } from './service-image.ts';
 
 const FOLDER = 'odradek-compose-data';
@@ -53,7 +53,7 @@ export function brokerDataDirs(dataDir: string, { services, inactive }: ComposeP
 /** Returns the ZooKeeper chroots that a broker names in its variables, its command or its properties files. */
 function chrootsOf(service: ComposeService): string[] {
   const variables = [...service.environment].filter(([name]) => name.endsWith('ZOOKEEPER_CONNECT'));
-  return [...variables.map(([, value]) => value), ...peerListsOf(service)].map(
-    (it) => parseZookeeperConnect(it).chroot,
-  );
+  const assignments = configText(service).matchAll(/ZOOKEEPER_CONNECT=["']?([^\s"';]+)/g);
+  const lists = [...variables, ...assignments].map(([, value]) => value!);
+  return [...lists, ...peerListsOf(service)].map((it) => parseZookeeperConnect(it).chroot);
 }
