@@ -57,7 +57,9 @@ export function brokerData(service: ComposeService, image: Image): KafkaData {
     ...logDirVariables(service),
     ...[...configText(service).matchAll(LOG_DIR_SETTING)].map(([, it]) => it!),
   ];
-  const configured = texts.flatMap(entriesOf).flatMap((it) => placesOf(it, service, image));
+  const configured = texts
+    .flatMap(entriesOf)
+    .flatMap((it) => placesOf(it, service, workingDirectoryOf(image)));
   const [, ...defaults] = DEFAULT_LOG_DIRS.find(([it]) => it.test(image.name))!;
   const isDebezium = image.vendor === 'debezium';
   const used = isDebezium ? [DEBEZIUM_VOLUME] : configured.length > 0 ? configured : defaults;
@@ -93,13 +95,12 @@ export function brokerData(service: ComposeService, image: Image): KafkaData {
   return { mounts, directories: used, hostDirectories, survivesDown, lostAt, mayDelete };
 }
 
-/** Returns where a directory may lie. A working directory may be unknown, so a mount that ends in a relative path counts too. */
-function placesOf(directory: string, service: ComposeService, image: Image): string[] {
-  if (service.workingDir !== '' || /^[/$]/.test(directory))
-    return [posix.resolve('/', service.workingDir, directory)];
-  const ending = posix.resolve('/', directory);
-  const mounted = [...service.mounts.keys()].filter((it) => it.endsWith(ending));
-  return [...new Set([posix.resolve(workingDirectoryOf(image), directory), ...mounted])];
+/** Returns where a directory may lie. If the working directory is unknown, a mount that ends in a relative path counts too. */
+function placesOf(directory: string, service: ComposeService, imageDirectory: string): string[] {
+  if (/^[/$]/.test(directory)) return [posix.resolve('/', service.workingDir, directory)];
+  const path = posix.resolve('/', service.workingDir || imageDirectory, directory);
+  if (service.workingDir !== '' || imageDirectory !== '/') return [path];
+  return [path, ...[...service.mounts.keys()].filter((it) => it !== path && it.endsWith(path))];
 }
 
 function findLoss(
@@ -155,7 +156,9 @@ export function zookeeperData(
 
 /** Returns the named volumes that look like Kafka's, for a service that may be a broker with an unknown image or script. */
 export function likelyDataVolumes(service: ComposeService): string[] {
-  const configured = logDirVariables(service).flatMap(entriesOf);
+  const configured = logDirVariables(service)
+    .flatMap(entriesOf)
+    .flatMap((it) => placesOf(it, service, '/'));
   const holdsData = (target: string): boolean =>
     WELL_KNOWN_TARGET.test(target) || configured.some((it) => isBelow(it, target));
   return [...mountsWhere(service, holdsData).values()].flatMap(

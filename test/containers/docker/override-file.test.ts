@@ -105,9 +105,10 @@ it('also takes the data volumes of a broker that it does not recognize, and of a
     queue: { build: '.', volumes: ['a:/bitnami/kafka', 'scripts:/opt/kafka-scripts'] },
     events: { image: 'acme/events', environment: { KAFKA_LOG_DIRS: '/b/c' }, volumes: ['b:/b'] },
     store: { image: 'busybox', volumes: ['c:/var/lib/zookeeper/data'] },
+    bus: { image: 'acme/bus', environment: { KAFKA_LOG_DIRS: './logs' }, volumes: ['d:/app/logs'] },
     db: { image: 'bitnami/postgresql', volumes: ['rows:/bitnami'] },
   });
-  expect(textFor(true).match(/\w+(?=": !override)/g)).toEqual(['a', 'b', 'c']);
+  expect(textFor(true).match(/\w+(?=": !override)/g)).toEqual(['a', 'b', 'c', 'd']);
 });
 
 it.each([

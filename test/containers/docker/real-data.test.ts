@@ -153,6 +153,11 @@ describe("the mounts with real Kafka's data", () => {
       { image: 'confluentinc/cp-kafka', environment: { KAFKA_LOG_DIRS: 'a/logs' } },
       ['/home/appuser/a', DATA],
     ],
+    [
+      'a:/var/log/logs',
+      { image: 'confluentinc/cp-kafka', environment: { KAFKA_LOG_DIRS: 'logs' } },
+      [DATA],
+    ],
     [`a:${DATA}/old`, { environment: { KAFKA_LOG_DIRS: '/b' } }, [`${DATA}/old`, DATA]],
     ['a:/tmp/kafka-logs', {}, ['/tmp/kafka-logs', DATA]],
     ['a:/tmp/kafka-logs', { environment: { KAFKA_LOG_DIRS: '/b' } }, [DATA]],
