@@ -40,7 +40,8 @@ function propertiesOf(nodeId: number, ports: readonly number[]): string {
     .replace(/^listeners=.*$/m, (listeners) => listeners.replaceAll('kafka1', `kafka${nodeId}`))
     .replaceAll('/etc/kafka/kafka1.p12', pathOf('broker.p12'))
     .replaceAll('/etc/kafka/truststore.p12', pathOf('truststore.p12'))
-    .replaceAll('/var/lib/kafka', join(directory, String(nodeId)));
+    .replaceAll('/var/lib/kafka', join(directory, String(nodeId)))
+    .replace(/\\(?!\n)/g, '/');
   const here = own.replace(/kafka(\d):(\d+)/g, (_, id: string, port: string) => {
     return `127.0.0.1:${ports[(Number(id) - 1) * PORTS.length + PORTS.indexOf(Number(port))]}`;
   });

@@ -2,10 +2,10 @@
 //
 //   npm run suite -- windows-tests test/platform --maxWorkers=2 --testTimeout=60000
 //
-// docs/reference/platforms.md lists the tests that fail because of Wine.
+// docs/internals/contributing.md says which tests fail because of Wine.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, existsSync, mkdirSync, openSync, realpathSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, openSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { findProgram, root, run, temporaryDirectory } from '../../support/run.js';
 import { driveC, nodeExe, setUpWine, stopWine, wineEnvironment } from './wine.js';
@@ -20,9 +20,6 @@ function installNode() {
   if (!existsSync(copy)) cpSync(npm, copy, { recursive: true, dereference: true });
   for (const name of ['npm.cmd', 'npx.cmd']) cpSync(join(npm, 'bin', name), join(directory, name));
   cpSync(nodeExe, join(directory, 'node.exe'));
-  // Wine 8 refuses the socket option for keep-alive delays, which fails every `fetch` with "connect UNKNOWN".
-  const preload = "require('net').Socket.prototype.setKeepAlive = function () { return this; };";
-  writeFileSync(join(driveC, 'wine.cjs'), preload);
 }
 
 async function copyCheckout() {
@@ -52,7 +49,7 @@ const wine = spawn('wine', ['C:\\nodejs\\node.exe', ...vitest, ...process.argv.s
     // Wine's mount manager makes each `stat` five times slower.
     WINEDLLOVERRIDES: `mountmgr.sys,${wineEnvironment.WINEDLLOVERRIDES}`,
     WINEPATH: 'C:\\nodejs',
-    NODE_OPTIONS: '--require C:/wine.cjs',
+    NODE_OPTIONS: '--require C:/odradek/test/suites/windows/wine-preload.cjs',
   },
   stdio: ['ignore', output, output],
 });
