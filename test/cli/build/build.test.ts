@@ -36,7 +36,7 @@ beforeEach(() => {
   for (const name of FILES) copyFileSync(join(root, name), join(clone, name));
   writeFileSync(
     join(clone, 'config/build/compile.js'),
-    "export * from '../../../node_modules/compile.mjs';",
+    "export * from '../../node_modules/compile.mjs';",
   );
   writeFileSync(join(clone, 'dist', '.built'), '');
 });
