@@ -113,9 +113,14 @@ export class FileOutput implements LineOutput {
 
 /** Returns null for a named pipe without a reader. */
 async function openForAppending(path: string): Promise<FileHandle | null> {
+  let file: FileHandle | undefined;
   try {
-    return await open(path, O_WRONLY | O_CREAT | O_APPEND | O_NONBLOCK);
+    file = await open(path, O_WRONLY | O_CREAT | O_APPEND | O_NONBLOCK);
+    // Windows opens a directory too.
+    if ((await file.stat()).isDirectory()) throw new Error(`${path} is a directory`);
+    return file;
   } catch (cause) {
+    await file?.close();
     if ((cause as NodeJS.ErrnoException).code === 'ENXIO' && (await stat(path)).isFIFO())
       return null;
     throw new ConnectError(`Couldn't find or create file '${path}' for FileStreamSinkTask`, {
