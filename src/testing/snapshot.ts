@@ -1,6 +1,6 @@
 /** The snapshot of one in-memory broker. When saved, it is an Apache Kafka data directory. */
 import { readdir, readFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, sep } from 'node:path';
 import type { SnapshotPeriod } from '../base/data-age.ts';
 import { UserError } from '../base/user-error.ts';
 import type { KafkaConfig } from '../broker/core/config/kafka-config.ts';
@@ -81,7 +81,11 @@ export class MemorySnapshot implements Snapshot {
    */
   explain(error: unknown, config: KafkaConfig): unknown {
     if (!(error instanceof Error)) return error;
-    error.message = error.message.replaceAll(onlyLogDir(config), () => this.logDir);
+    const [start, ...rests] = error.message.split(onlyLogDir(config));
+    // The log layer joins names with a slash, also on Windows.
+    const native = (rest: string): string =>
+      rest.replace(/^(\/[\w.-]+)+/, (path) => path.replaceAll('/', sep));
+    error.message = [start, ...rests.map(native)].join(this.logDir);
     return error;
   }
 
