@@ -33,10 +33,11 @@ it("only the user's own command may open a window", async () => {
 });
 
 it('a hidden run has full write access to its output, as Git Bash requires', async () => {
-  // Without the right to write anywhere in the file, Windows refuses to set its size.
+  // With only the right to append, Windows ignores the position of a write.
   const program = `const fs = require('node:fs');
-    if (fs.fstatSync(1).isFile()) fs.ftruncateSync(1, 0);
-    fs.writeSync(1, 'written');`;
+    const mustSeek = process.platform === 'win32' && fs.fstatSync(1).isFile();
+    if (mustSeek) fs.writeSync(1, 'old');
+    fs.writeSync(1, 'written', mustSeek ? 0 : null);`;
   const file = new OutputFile();
   const settings = { output: 'none', outputFd: file.fd } as const;
   const status = await runInForeground([process.execPath, '-e', program], process.env, settings);
