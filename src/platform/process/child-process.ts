@@ -20,17 +20,35 @@ type Words = readonly string[];
 
 const IS_WINDOWS = process.platform === 'win32';
 
+/** The commands of `cmd.exe` itself, which have no file. */
+const BUILT_IN = `assoc break call cd chdir cls color copy date del dir echo erase exit for ftype if md mkdir mklink move
+  path pause popd prompt pushd rd rem ren rename rmdir set start time title type ver verify vol`;
+
+type CrossSpawn = typeof Node.spawn & {
+  readonly sync: typeof Node.spawnSync;
+  _parse(program: string, args: Words, options: object): { readonly file?: string };
+};
+
+/**
+ * Returns cross-spawn, unless the program does not exist. It would pass such a name to `cmd.exe`, which can take
+ * `npm test` for a command line, and guess from the exit code. Node's own functions report ENOENT instead.
+ */
+function scriptRunnerFor(program: string, options: object): CrossSpawn | undefined {
+  const runner = loadPackage('cross-spawn') as CrossSpawn;
+  const exists =
+    BUILT_IN.split(/\s+/).includes(program.toLowerCase()) ||
+    runner._parse(program, [], options).file !== undefined;
+  return exists ? runner : undefined;
+}
+
 /** `node:child_process` is loaded on first use, because most startups do not need it. */
-function prepare<Base extends object>({
-  mayBeScript,
-  isUsersCommand,
-  ...options
-}: Base & OwnOptions) {
+function prepare<Base extends object>(
+  program: string,
+  { mayBeScript, isUsersCommand, ...options }: Base & OwnOptions,
+) {
   const node = loadPackage('node:child_process') as typeof Node;
   const scripts =
-    IS_WINDOWS && mayBeScript === true
-      ? (loadPackage('cross-spawn') as typeof Node.spawn & { sync: typeof Node.spawnSync })
-      : undefined;
+    IS_WINDOWS && mayBeScript === true ? scriptRunnerFor(program, options) : undefined;
   return {
     spawn: scripts ?? node.spawn,
     spawnSync: scripts?.sync ?? node.spawnSync,
@@ -54,7 +72,7 @@ export function startProcess(
   args: Words,
   given: Options<Node.SpawnOptions>,
 ): Node.ChildProcess {
-  const { spawn, options } = prepare(given);
+  const { spawn, options } = prepare(program, given);
   // Node would kill only the `cmd.exe` in front of a script, after which the descendants cannot be found.
   const abortSignal = IS_WINDOWS && given.mayBeScript === true ? given.signal : undefined;
   let child: Node.ChildProcess | undefined;
@@ -70,7 +88,7 @@ export function runProcessSync(
   args: Words,
   given: Options<Node.SpawnSyncOptions> = {},
 ): { readonly status: number | null; readonly stdout: string } {
-  const { spawnSync, options } = prepare(given);
+  const { spawnSync, options } = prepare(program, given);
   const { status, stdout } = spawnSync(program, args, { ...options, encoding: 'utf8' });
   return { status, stdout: stdout ?? '' };
 }
@@ -81,7 +99,7 @@ export function outputOf(
   args: Words,
   given: Pick<Node.ExecFileOptions, 'env' | 'signal' | 'timeout'> = {},
 ): Promise<string> {
-  const { execFile, options } = prepare(given);
+  const { execFile, options } = prepare(program, given);
   return new Promise((resolve, reject) => {
     execFile(program, args, options, (error, stdout, stderr) =>
       error === null ? resolve(stdout) : reject(Object.assign(error, { stdout, stderr })),

@@ -140,6 +140,11 @@ it('without --, the options after the name of the command belong to the command'
   expect([await run.closed, run.output.split('\n')[0]]).toEqual([0, words.join(' ')]);
 });
 
+it('runs echo, which on Windows is a command of cmd.exe without a file', async () => {
+  const run = new Run(['--', 'echo', 'greeting']);
+  expect([await run.closed, run.output]).toEqual([0, expect.stringMatching(/^"?greeting/)]);
+});
+
 const FAILURES: [string[], number, string][] = [
   [['--topic', '--', 'a'], 1, "option '--topic <name[:partitions]>' argument missing before '--'"],
   [['--', 'npm test'], 127, 'command not found\nThe command does not run in a shell'],
