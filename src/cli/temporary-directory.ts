@@ -5,6 +5,7 @@ import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { UserError } from '../base/user-error.ts';
 import { TEMPORARY_VARIABLE } from '../platform/files/temporary-files.ts';
+import { printNote } from './output.ts';
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
@@ -19,13 +20,21 @@ export async function withTemporaryDirectory<Result>(
   const remove = (): void => rmSync(directory, { recursive: true, force: true });
   const exit = (signal: (typeof SIGNALS)[number]): void =>
     process.exit(128 + constants.signals[signal]);
-  process.once('exit', remove);
+  // The work still has its files open then. Windows may keep the name of a deleted file until it is closed.
+  const removeAtExit = (): void => {
+    try {
+      remove();
+    } catch (error) {
+      printNote(`odradek: cannot delete a temporary directory: ${(error as Error).message}`);
+    }
+  };
+  process.once('exit', removeAtExit);
   for (const signal of SIGNALS) process.once(signal, exit);
   try {
     return await work(directory);
   } finally {
     for (const signal of SIGNALS) process.off(signal, exit);
-    process.off('exit', remove);
+    process.off('exit', removeAtExit);
     remove();
   }
 }

@@ -42,7 +42,8 @@ it('stops a running query on SIGINT and leaves no file behind', async () => {
     () => `the query to start: ${program.output}`,
   );
   expect(await program.stop('SIGINT')).toBe(130);
-  expect(readdirSync(path)).toEqual([]);
+  expect(program.output).not.toMatch(/^ +at /m);
+  expect(readdirSync(path), program.output).toEqual([]);
 });
 
 it('reports that the copy of a topic does not fit, and leaves no file behind', async () => {
