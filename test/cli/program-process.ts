@@ -6,10 +6,15 @@ import { root } from '../support/run.js';
 
 export { Odradek as Program };
 
+/** Returns a `NODE_OPTIONS` that preloads this file, after the options of the test run itself. */
+export function preloading(path: string): string {
+  return `${process.env['NODE_OPTIONS'] ?? ''} --require ${JSON.stringify(path)}`.trimStart();
+}
+
 /** The environment of a program that finds itself in a container with 512 MB. Nothing enforces that limit. */
 export const IN_512_MEGABYTES: NodeJS.ProcessEnv = {
   ...process.env,
-  NODE_OPTIONS: `--require ${JSON.stringify(`${root}/test/fixtures/connect/container-memory.cjs`)}`,
+  NODE_OPTIONS: preloading(`${root}/test/fixtures/connect/container-memory.cjs`),
 };
 
 /**

@@ -67,7 +67,7 @@ async function start(workerSetting = 'offset.storage.partitions=1', env = IN_512
 
 const STANDALONE = 'offset.storage.file.filename=offsets.json';
 const CRASHES = [
-  ['kill', /SIGKILL|exited with code 1/, STANDALONE],
+  ['kill', process.platform === 'win32' ? /exit code 1$/ : /SIGKILL/, STANDALONE],
   ['throw', /from a timer/, undefined],
   ['reject', /unhandled/, STANDALONE],
   ['leak', /out of memory/, STANDALONE],

@@ -1,6 +1,6 @@
 /** In each set-up of a private registry, Odradek succeeds or fails as `npm install` does. */
 import { execFile } from 'node:child_process';
-import { existsSync, symlinkSync } from 'node:fs';
+import { cpSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { build } from 'rolldown';
@@ -31,7 +31,7 @@ beforeAll(async () => {
   buildProgram();
   const input = join(import.meta.dirname, 'download.js');
   await build({ input, platform: 'node', plugins: [findLazyPackages], output: { file: script } });
-  symlinkSync(join(root, 'dist/bundle/packages'), join(bundle, 'packages'), 'junction');
+  cpSync(join(root, 'dist/bundle/packages'), join(bundle, 'packages'), { recursive: true });
 });
 
 function download({ home, env, cwd }: Place): Promise<unknown> {

@@ -180,7 +180,8 @@ describe('the smaller tools', () => {
     const [first, second] = [join(directory, 'a'), join(directory, 'b')];
     const listeners =
       'listeners=PLAINTEXT://:9092,CONTROLLER://:9093\ncontroller.quorum.bootstrap.servers=localhost:9093';
-    writeFileSync(config, `node.id=7\n${listeners}\nlog.dirs=${first},${second}\n`);
+    const logDirs = `${first},${second}`.replaceAll('\\', '\\\\');
+    writeFileSync(config, `node.id=7\n${listeners}\nlog.dirs=${logDirs}\n`);
     expect(await run(`kafka-storage info -c ${config}`)).toBe(
       `Found problems:\n  ${first} does not exist\n  ${second} does not exist\n\n`,
     );

@@ -82,7 +82,8 @@ export class ForeignTree {
   }
 
   remove(): void {
-    fs.rmSync(this.top, { recursive: true });
+    // Windows may keep the working directory of a process locked for a moment after its exit.
+    fs.rmSync(this.top, { recursive: true, maxRetries: 5 });
   }
 
   private newTarget(): string {

@@ -12,7 +12,7 @@ import { freePort, freePorts } from '../../support/free-port.js';
 import { waitUntil } from '../../support/progress.ts';
 import { TcpClient } from '../../support/tcp-client.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
-import { buildProgram, killAll, Program } from '../program-process.ts';
+import { buildProgram, killAll, Program, preloading } from '../program-process.ts';
 
 const pathOf = (relative: string) => fileURLToPath(new URL(relative, import.meta.url));
 const PATIENT = { timeout: 60_000 };
@@ -22,7 +22,7 @@ let redirects: Record<number, number> = {};
 const environment = (more: object = {}) => ({
   ...process.env,
   ...{ TMPDIR: temporary, TEMP: temporary, CI: '', GITHUB_ACTIONS: '' },
-  NODE_OPTIONS: `--require ${JSON.stringify(pathOf('../../fixtures/private-ports.cjs'))}`,
+  NODE_OPTIONS: preloading(pathOf('../../fixtures/private-ports.cjs')),
   REDIRECTS: JSON.stringify(redirects),
   ...more,
 });
@@ -225,7 +225,8 @@ it('the command that startup suggests quotes a path with a space', async () => {
   const directory = join(root, 'my blog');
   mkdirSync(directory);
   const { stdout } = await odradek('start --detach --port 0 --tls', directory);
-  expect(stdout).toContain(`--tls-ca '${join(directory, 'odradek-data', 'ca.pem')}'`);
+  const quote = process.platform === 'win32' ? '"' : "'";
+  expect(stdout).toContain(`--tls-ca ${quote}${join(directory, 'odradek-data', 'ca.pem')}${quote}`);
 });
 
 it("a client command uses the project's broker, or says that it uses the one on 9092", async () => {

@@ -118,7 +118,8 @@ it('ends the worker after a signal that arrives before the command has started',
     ...node(''),
   ]);
   await waitUntil(() => /port .*\n/.test(program.output), 'the worker to start');
-  expect(await program.stop()).toBe('SIGTERM');
+  // A Windows process cannot die of a signal, so it exits with the code that a shell reports for it.
+  expect(await program.stop()).toBe(process.platform === 'win32' ? 143 : 'SIGTERM');
   expect(await accepts(`127.0.0.1:${/port (\d+)/.exec(program.output)![1]}`)).toBe(false);
 });
 

@@ -8,7 +8,7 @@ import { runCommandLine } from '../../../src/cli/command-line.ts';
 import { describeFetchError } from '../../../src/http/real-fetch.ts';
 import { startBroker } from '../../../src/index.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
-import { buildProgram, killAll, Program } from '../program-process.ts';
+import { buildProgram, killAll, Program, preloading } from '../program-process.ts';
 import { runCommand } from '../run-command.ts';
 
 beforeAll(buildProgram);
@@ -29,7 +29,7 @@ async function startServer(respond: RequestListener, closedCount = 0) {
 /** Starts a new process, because Node 20 and 22 miss the close of only the first connection that `fetch` opens. */
 async function run(command: string) {
   const preload = fileURLToPath(new URL('late-http-parser.cjs', import.meta.url));
-  const NODE_OPTIONS = `--require ${JSON.stringify(preload)}`;
+  const NODE_OPTIONS = preloading(preload);
   const program = new Program(command.split(' '), { env: { ...process.env, NODE_OPTIONS } });
   const [exitCode] = await once(program.child, 'close');
   return { exitCode, output: program.output };

@@ -28,7 +28,7 @@ async function startNode(id: number, variables: Record<string, string>): Promise
     KAFKA_LISTENERS: `PLAINTEXT://127.0.0.1:${await freePort()}${controller}`,
     KAFKA_CONTROLLER_LISTENER_NAMES: 'CONTROLLER',
     KAFKA_CONTROLLER_QUORUM_VOTERS: `1@127.0.0.1:${controllerPort}`,
-    KAFKA_LOG_DIRS: join(cwd, String(id)),
+    KAFKA_LOG_DIRS: join(cwd, String(id)).replaceAll('\\', '/'),
     ...variables,
   };
   return new Program(['start', '--container'], { cwd, env });

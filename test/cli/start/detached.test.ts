@@ -137,7 +137,8 @@ it('a broker shuts down if --detach is killed while it waits for the startup', a
   await expect.poll(isRunning, PATIENT).toBe(true);
   await waiting.stop('SIGKILL');
   await expect.poll(isRunning, PATIENT).toBe(false);
-  expect(controlFiles()).toEqual([]);
+  // Windows may list the removed log until the broker's process has exited.
+  await expect.poll(controlFiles, PATIENT).toEqual([]);
 });
 
 it('a suspended broker and a shared directory are reported', async () => {

@@ -106,7 +106,8 @@ describe('a --data-dir that --memory ignores', () => {
     await program.serving();
     expect(await program.stop()).toBe(0);
     const warning = `--data-dir is ignored because --memory is set: ${unused}`;
-    expect(program.output.split(warning)).toHaveLength(2);
+    // A log line is JSON, which doubles the backslashes of a Windows path.
+    expect(program.output.replaceAll('\\\\', '\\').split(warning)).toHaveLength(2);
     expect(existsSync(unused)).toBe(false);
   });
 });

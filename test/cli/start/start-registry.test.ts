@@ -44,7 +44,7 @@ it('works in a container that cannot reach the advertised address of its broker'
     SCHEMA_REGISTRY_LISTENERS: 'http://0.0.0.0:0',
     KAFKA_LISTENERS: 'PLAINTEXT://127.0.0.1:0',
     KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://127.0.0.1:1',
-    KAFKA_LOG_DIRS: directory,
+    KAFKA_LOG_DIRS: directory.replaceAll('\\', '/'),
   };
   const program = new Program(['start', '--container'], { env });
   const registered = await sendRequest(await registryOf(program), 'POST /subjects/a/versions', {

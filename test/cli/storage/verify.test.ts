@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
 import { LogManager } from '../../../src/broker/log/manager/log-manager.ts';
@@ -23,6 +23,7 @@ function fill(stopsCleanly: boolean): void {
     () => {},
     () => 0,
   );
+  onTestFinished(() => disk.abandon());
   const config = smallConfig();
   const manager = new LogManager(disk, {
     directories: [{ path: root, directoryId: ZERO_UUID }],
