@@ -18,7 +18,11 @@ const BY_REASON: Record<string, Entry[]> = {
   ],
   'a signal that suspends a process, or that a process can handle': [
     ['cli/run/run.test.ts', 'with POSIX signals'],
-    ['cli/run/run-chaos-process.test.ts', 'a descendant that ignores SIGTERM'],
+    [
+      'cli/run/run-chaos-process.test.ts',
+      'a descendant that ignores SIGTERM',
+      'after a signal that the command has handled',
+    ],
     ['cli/start/detached.test.ts', 'a suspended broker and a shared directory'],
     [
       'cli/start/start-cluster.test.ts',
