@@ -258,7 +258,7 @@ it('run --compose waits for its worker after a set-up that has fetched, on a clu
 
 it("run --log-level info shows a script's output", async () => {
   const directory = project({ init: { image, command: ['sh', '-c', 'echo step $$((1 + 1))'] } });
-  const args = ['run', '--compose', '--log-level', 'info', '--', 'true'];
+  const args = ['run', '--compose', '--log-level', 'info', '--', process.execPath, '-v'];
   expect((await resultOf(odradek(directory, ...args))).output).toContain('init: step 2');
 });
 
@@ -369,7 +369,9 @@ it("the console does not replace a UI's login in any form", async () => {
     { ...ui, ports: ['8080'], ...it },
   ]);
   const directory = project(Object.fromEntries(services), { login: 'login:\n  enabled: true' });
-  const { output } = await resultOf(odradek(directory, 'run', '--compose', '--', 'true'));
+  const { output } = await resultOf(
+    odradek(directory, 'run', '--compose', '--', process.execPath, '-v'),
+  );
   expect(output.match(/^\w+(?= .*its own login)/gm)).toEqual(['json', 'flag', 'secret', 'nested']);
   expect(output).toMatch(/^open +Odradek's console/m);
 });
@@ -387,7 +389,9 @@ it('Redpanda accepts the topic configs of a later Kafka than the one that stands
       command: 'topic create t --brokers kafka:9092 -c message.timestamp.after.max.ms=1',
     },
   });
-  expect(await resultOf(odradek(directory, 'run', '--compose', '--', 'true'))).toEqual({
+  expect(
+    await resultOf(odradek(directory, 'run', '--compose', '--', process.execPath, '-v')),
+  ).toEqual({
     code: 0,
     output: expect.stringContaining('set-up script, completed'),
   });

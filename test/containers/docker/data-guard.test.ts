@@ -148,9 +148,10 @@ const KEEP = 'odradek compose --keep db --keep kafka -p shop -f compose.yaml';
 const REMOVE = 'docker stop shop-kafka-1 && docker rm --force shop-kafka-1';
 const BESIDE =
   'docker stop shop-kafka-1 && odradek compose --keep db -p shop-odradek -f compose.yaml';
+const PROFILE = process.platform === 'win32' ? '"--profile=a"' : '--profile=a';
 
 it.each([
-  ['--profile a up -d', [REMOVE, ...[BESIDE, KEEP, PLAIN].map((it) => `${it} --profile=a up -d`)]],
+  ['--profile a up -d', [REMOVE, ...[BESIDE, KEEP, PLAIN].map((it) => `${it} ${PROFILE} up -d`)]],
   ['down', [REMOVE, `${KEEP} down`, `${PLAIN} down`]],
   ['down -v', [REMOVE, `${PLAIN} down -v`]],
   ['exec kafka ls', [`${KEEP} exec kafka ls`, `${PLAIN} exec kafka ls`]],
