@@ -140,9 +140,10 @@ it("a file manager's file among the tasks is not a task", () => {
 describe('damaged files', () => {
   function written(): { path: string; file: (name: string) => string } {
     const path = newDirectory();
-    openOnDisk(path)
-      .open('0_0')
-      .commit(writesOf(new Map([['key', 'value']])), checkpointAt(1));
+    const files = new StateDirectory(path);
+    new LsmEngine(files).open('0_0').commit(writesOf(new Map([['key', 'value']])), checkpointAt(1));
+    // Windows may keep the name of a deleted file until it is closed.
+    files.close();
     return { path, file: (name) => join(path, 'tasks/0_0', name) };
   }
   const flipByte = (file: string, at: number): void => {

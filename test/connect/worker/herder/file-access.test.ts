@@ -1,5 +1,5 @@
 /** Which local files a connector's config may name. */
-import { existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { KafkaConfig } from '../../../../src/broker/core/config/kafka-config.ts';
@@ -22,8 +22,13 @@ for (const name of ['open', 'open/data', 'opener', 'private', 'private/inner', '
   mkdirSync(at(name));
 for (const name of ['open', 'open/data', 'private', 'listed'])
   writeFileSync(at(`${name}/values`), 'topic=t');
-symlinkSync(at('private/inner'), at('open/link'), 'junction');
-symlinkSync(at('private/absent'), at('open/dangling'), 'junction');
+
+/** Adds a link in the allowed directory, and returns its path. */
+function linkTo(target: string): string {
+  const link = `${mkdtempSync(at('open/links-'))}/link`;
+  symlinkSync(at(target), link, 'junction');
+  return link;
+}
 
 const PROVIDER = 'org.apache.kafka.common.config.provider.';
 const plugins = new PluginCatalog();
@@ -63,12 +68,11 @@ async function errorsOf(config: object, context = contextOf()): Promise<string> 
 
 describe('a confined worker', () => {
   const secret = at('private/values');
+  const REFUSED = /is not allowed.*because it is a test.*odradek.allowed.paths/;
   it.each([
     ['a FileStream sink', sink(secret)],
     ['a directory with the same prefix', sink(at('opener/a'))],
     ['a parent directory', sink(at('open/../private/a'))],
-    ['a link', sink(at('open/link/new'))],
-    ['a link to a missing file', sink(at('open/dangling'))],
     ['a FileStream source', { 'connector.class': 'FileStreamSource', topic: 't', file: secret }],
     [
       'a Datagen schema',
@@ -153,13 +157,18 @@ describe('a confined worker', () => {
     ['a file provider', variable(`file:${secret}:topic`)],
     ['a directory provider', variable(`dir:${at('private')}:values`)],
   ])('refuses %s', async (_name, config) => {
-    expect(await errorsOf(config)).toMatch(
-      /is not allowed.*because it is a test.*odradek.allowed.paths/,
-    );
+    expect(await errorsOf(config)).toMatch(REFUSED);
+  });
+
+  it.each([
+    ['a link', 'private/inner', '/new'],
+    ['a link to a missing file', 'private/absent', ''],
+  ])('refuses %s', async (_name, target, rest) => {
+    expect(await errorsOf(sink(linkTo(target) + rest))).toMatch(REFUSED);
   });
 
   it('resolves a link before the .. that follows it', async () => {
-    expect(await errorsOf(sink(at('open/link/../new')))).toContain(
+    expect(await errorsOf(sink(`${linkTo('private/inner')}/../new`))).toContain(
       'The path in the setting "file" is not allowed',
     );
   });
