@@ -24,14 +24,20 @@ const PACKAGE_MANAGER =
 /** A shell whose `-c` command runs Odradek or a package manager. */
 const SHELL =
   /^(?:\S*\b(?:ba|da|z)?sh|.*?\bcmd(?:\.exe)?"?(?: +\/\w)*) +[-/]c .*\b(?:odradek|npm|npx|pnpm|yarn)\b/is;
+/** `npx` puts the command in double quotes, or in single quotes in newer versions. */
 const ODRADEK_COMMAND =
-  /(?:^|&&|;)\s*(?:\w+=\S*\s+)*(?:node\s+)?(?:\S*[\\/]|")?odradek(?:\.js)?"?(?:\s|$)/;
+  /(?:^|&&|;)\s*(?:\w+=\S*\s+)*(?:node\s+)?(?:\S*[\\/]|["'])?odradek(?:\.js)?["']?(?:\s|$)/;
 const BACKGROUND_OPERATOR = /(?<![&>])&(?![&>])/;
 
 /** Whether `npx` or a package script runs this broker in the foreground. A script with `odradek start &` does not. */
 export function isForegroundScript(environment: Environment): boolean {
   const script = environment['npm_lifecycle_script'] ?? '';
   return ODRADEK_COMMAND.test(script) && !BACKGROUND_OPERATOR.test(script);
+}
+
+/** Whether the user has typed `npx odradek`, in which case the shell may not find `odradek` alone. */
+export function isRunByNpx(environment: Environment): boolean {
+  return environment['npm_lifecycle_event'] === 'npx' && isForegroundScript(environment);
 }
 
 export type Ownership = {

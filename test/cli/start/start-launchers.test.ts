@@ -60,6 +60,7 @@ describe('npm start', () => {
 
   it.each([
     ['"odradek"', true],
+    ["'odradek'", true],
     ['odradek start --port 1 2>&1', true],
     ['tsc && DEBUG=1 node bin/odradek.js start', true],
     ['odradek start &', false],
@@ -69,6 +70,16 @@ describe('npm start', () => {
   ])('the script %s runs the broker in the foreground: %s', (script, expected) => {
     expect(isForegroundScript({ npm_lifecycle_script: script })).toBe(expected);
   });
+});
+
+it('a broker stops when npx is killed', () => {
+  const folder = join(project, 'node_modules/.bin');
+  mkdirSync(folder, { recursive: true });
+  const program = "#!/usr/bin/env node\nrequire('../../bin/odradek.js');";
+  writeFileSync(join(folder, 'odradek'), program, { mode: 0o755 });
+  writeFileSync(join(folder, 'odradek.cmd'), '@node "%~dp0odradek" %*\r\n');
+  const npx = [NPM, 'exec', '--offline', '--', 'odradek', 'start', ...IN_MEMORY];
+  return expectNoSurvivor(npx, 'SIGKILL');
 });
 
 it('--with-parent stops the broker when the process that ran npx is killed', () => {
