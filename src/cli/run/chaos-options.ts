@@ -1,5 +1,6 @@
 /** The options of `odradek run --chaos`, and the command line that repeats a run. */
 import { type Command, Option, type OptionValues } from 'commander';
+import { isRunByNpx } from '../../platform/process/parent-exit.ts';
 import { shellWord } from '../../platform/process/shell-word.ts';
 import type { ChaosSettings } from '../../testing/run/run-settings.ts';
 import {
@@ -111,7 +112,8 @@ export function replaceChaosOptions(
     OWN_OPTION.test(words[at]!) || OWN_OPTION.exec(words[at - 1] ?? '')?.[1] === '';
   const kept = words.filter((_, at) => at >= end || !isOwn(at));
   kept.splice(kept.indexOf(flag) + 1, 0, ...own);
-  return ['odradek', ...kept].map(shellWord).join(' ');
+  const launcher = isRunByNpx(process.env) ? ['npx'] : [];
+  return [...launcher, 'odradek', ...kept].map(shellWord).join(' ');
 }
 
 export function selectKinds(

@@ -1,5 +1,5 @@
 /** Tests the parts of `odradek run --chaos` that need no broker. */
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { repeatingCommand } from '../../../src/cli/run/chaos-options.ts';
 import { summaryLine, trialLine } from '../../../src/testing/run/report/seeds-text.ts';
 import type { ChaosFault } from '../../../src/testing/verdict/faults/fault-text.ts';
@@ -53,4 +53,13 @@ it("the command that repeats a run replaces the options of chaos, but not the co
   expect(repeatingCommand([...options, ...command], 4, ['write-1-1', 'read-1-2'])).toBe(
     "odradek run --topic a --chaos --seed 4 --faults write-1-1,read-1-2 -- pytest --seed 3 -k 'it'\\''s slow'",
   );
+});
+
+it.each([
+  ["'odradek'", 'npx odradek run'],
+  ['vitest', 'odradek run'],
+])('the command that repeats a run of npx %s begins with %s', (script, start) => {
+  vi.stubEnv('npm_lifecycle_event', 'npx').stubEnv('npm_lifecycle_script', script);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  expect(repeatingCommand(['run', '--chaos'], 4, null)).toBe(`${start} --chaos --seed 4`);
 });
