@@ -245,6 +245,7 @@ it.each<[string, Script, Record<string, unknown>, number, string]>([
   ["a test's input that looks like an ignored output", blamesMails({}), NEXT_TEST, 0, "the write is a test's own input"],
   ['such an input with the keys of the first test', blamesMails({}), { ...NEXT_TEST, writers: [FEEDER, { ...NEXT_TEST.writers[1], echoesInput: true }] }, 0, "the write is a test's own input"],
   ['an ignored output that stops without its input', blamesMails({ writers: [FEEDER] }), NEXT_TEST, 1, 'RISK sendErrorIgnored'],
+  ['such an output, with the finding accepted', (it) => it.kind === 'failWrite' ? { ...fails, fault: { clientId: 'shop', topic: 'mails', reader: undefined }, accepted: [{ ...IGNORED, topic: 'mails' }] } : { writers: [FEEDER] }, NEXT_TEST, 0, 'to mails: the finding is accepted'],
 ])('the verdict for %s', async (_, script, options, status, text) => {
   expect(await judge(script, options)).toMatchObject({ status, text: expect.stringContaining(text) });
 });

@@ -156,7 +156,7 @@ class PointPlan implements Plan<PointStep> {
   /** Withholds the supposed input of each writer that a finding blames, but that may be a test's own. */
   private async resolveDoubts(trial: Trial): Promise<void> {
     const { runs } = this;
-    for (const finding of trial.audit.risks) {
+    for (const finding of [...trial.audit.risks, ...trial.audit.accepted]) {
       if (judge(surveyFinding(runs, trial, finding)).reason !== 'starveInput') continue;
       const { broker, writer } = findRefusedWriter(runs.baseline, trial, finding)!;
       const { readers } = runs.baseline.scenes[broker]!;
