@@ -1,7 +1,7 @@
 /** The options of `odradek run --chaos`, and the command line that repeats a run. */
 import { type Command, Option, type OptionValues } from 'commander';
 import { isRunByNpx } from '../../platform/process/parent-exit.ts';
-import { shellWord } from '../../platform/process/shell-word.ts';
+import { localWord } from '../../platform/process/shell-word.ts';
 import type { ChaosSettings } from '../../testing/run/run-settings.ts';
 import {
   CHAOS_KINDS,
@@ -113,7 +113,7 @@ export function replaceChaosOptions(
   const kept = words.filter((_, at) => at >= end || !isOwn(at));
   kept.splice(kept.indexOf(flag) + 1, 0, ...own);
   const launcher = isRunByNpx(process.env) ? ['npx'] : [];
-  return [...launcher, 'odradek', ...kept].map(shellWord).join(' ');
+  return [...launcher, 'odradek', ...kept].map(localWord).join(' ');
 }
 
 export function selectKinds(

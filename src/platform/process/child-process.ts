@@ -38,6 +38,9 @@ function scriptRunnerFor(program: string, options: object): CrossSpawn | undefin
   const exists =
     BUILT_IN.split(/\s+/).includes(program.toLowerCase()) ||
     runner._parse(program, [], options).file !== undefined;
+  // Node refuses the name of a batch file with EINVAL before it looks for the file.
+  if (!exists && /\.(cmd|bat)$/i.test(program))
+    throw Object.assign(new Error(`spawn ${program} ENOENT`), { code: 'ENOENT' });
   return exists ? runner : undefined;
 }
 

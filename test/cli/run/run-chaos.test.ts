@@ -51,7 +51,8 @@ it("the command that repeats a run replaces the options of chaos, but not the co
   const options = ['run', '--seed=1', '--topic', 'a', '--chaos', '--runs', '10'];
   const command = ['--', 'pytest', '--seed', '3', '-k', "it's slow"];
   expect(repeatingCommand([...options, ...command], 4, ['write-1-1', 'read-1-2'])).toBe(
-    "odradek run --topic a --chaos --seed 4 --faults write-1-1,read-1-2 -- pytest --seed 3 -k 'it'\\''s slow'",
+    'odradek run --topic a --chaos --seed 4 --faults write-1-1,read-1-2 -- pytest --seed 3 -k ' +
+      (process.platform === 'win32' ? `"it's slow"` : "'it'\\''s slow'"),
   );
 });
 

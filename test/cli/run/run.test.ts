@@ -149,6 +149,7 @@ const FAILURES: [string[], number, string][] = [
   [['--topic', '--', 'a'], 1, "option '--topic <name[:partitions]>' argument missing before '--'"],
   [['--', 'npm test'], 127, 'command not found\nThe command does not run in a shell'],
   [['--', 'no-such-command'], 127, 'cannot run no-such-command: command not found'],
+  [['--', 'no-such.cmd'], 127, 'cannot run no-such.cmd: command not found'],
   [['-o', 'num.partitions=0', '--', 'no-such-command'], 1, 'Value must be at least 1'],
   [['--env', 'A={hots}', '--', 'a'], 1, 'It has {hots}: use {servers}, {host} or {port}'],
 ];
