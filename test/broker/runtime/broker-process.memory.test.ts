@@ -353,9 +353,12 @@ describe('a failed startup', () => {
   it('a failed startup names the directory that cannot be used', async () => {
     const file = join(newDirectory(), 'file');
     writeFileSync(file, '');
+    const [below, isFile] = [join(file, 'below'), `${file} exists and is not a directory`];
+    // Windows has no error for a parent that is a file, so the broker meets the file itself.
+    const isBelow = process.platform === 'win32' ? /exists and/ : /a parent of .*/;
     for (const [dataDir, why] of [
-      [file, `${file} exists and is not a directory`],
-      [join(file, 'below'), `a parent of ${join(file, 'below')} is not a directory`],
+      [file, isFile],
+      [below, process.platform === 'win32' ? isFile : `a parent of ${below} is not a directory`],
     ]) {
       await expect(startBroker({ port: 0, dataDir: dataDir! })).rejects.toMatchObject({
         key: 'log.dirs',
@@ -363,9 +366,9 @@ describe('a failed startup', () => {
         message: `log.dirs: ${dataDir} cannot be used: ${why}`,
       });
     }
-    await expect(startCluster({ dataDir: join(file, 'below') })).rejects.toMatchObject({
+    await expect(startCluster({ dataDir: below })).rejects.toMatchObject({
       key: 'log.dirs',
-      message: expect.stringMatching(/a parent of .* is not a directory/),
+      message: expect.stringMatching(`${isBelow.source} is not a directory`),
     });
   });
 });

@@ -68,6 +68,12 @@ export function checkMissingFile(path: string): void {
   if (NOT_REBUILT.some((it) => path.endsWith(it))) refuseBrokenLink(path);
 }
 
+/** Returns whether a file stands in place of the directory of `path`. Windows reports ENOENT for that, instead of ENOTDIR. */
+export function isBelowFile(path: string): boolean {
+  if (process.platform !== 'win32') return false;
+  return statSync(dirname(path), { throwIfNoEntry: false })?.isFile() === true;
+}
+
 /**
  * Measures a listed entry that is not a directory. Returns null for a user's file that has been removed since, and for a
  * removed file that Windows still lists because a handle to it is open.

@@ -43,7 +43,7 @@ import type { Disk, DiskCompletion, FileHandle, FileInfo } from '../../log/disk.
 import { reservedFiles } from '../../log/file-pool.ts';
 import { type DescriptorBudget, processDescriptors } from '../descriptor-budget.ts';
 import { startBatchCheckThreads } from './batch-check-threads.ts';
-import { checkMissingFile, measureEntry, refuseBrokenLink } from './broken-links.ts';
+import { checkMissingFile, isBelowFile, measureEntry, refuseBrokenLink } from './broken-links.ts';
 import { diskSpace } from './disk-space.ts';
 import { fileDescriptorOf, LinkedFiles } from './linked-files.ts';
 import { ReadLatencyTracker } from './read-latency-tracker.ts';
@@ -337,7 +337,7 @@ export class FileDisk implements Disk {
       return this.withBriefFile(() => readFileSync(path), true);
     } catch (error) {
       checkMissingFile(path);
-      if ((error as { code?: string }).code === 'ENOENT') return null;
+      if ((error as { code?: string }).code === 'ENOENT' && !isBelowFile(path)) return null;
       throw error;
     }
   }
