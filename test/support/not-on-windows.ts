@@ -45,6 +45,21 @@ const BY_REASON: Record<string, Entry[]> = {
     ],
     ['platform/process-table.test.ts', 'looks a process up on macOS'],
   ],
+  'a limit on file descriptors, against which Odradek keeps spare ones': [
+    [
+      'broker/runtime/disk/descriptor-exhaustion.mocking.test.ts',
+      'keeps descriptors for all I/O in flight',
+      'writes checkpoints repeatedly when no descriptor is free',
+      'opens any number of files by closing idle ones',
+    ],
+  ],
+  "renaming the directory of an open file, without which a slow consumer's records are copied": [
+    [
+      'broker/runtime/memory/memory-budget.test.ts',
+      'slow consumers take no more memory',
+      'slow reads do not make a consumer wait for memory',
+    ],
+  ],
   'a FIFO': [['connect/connectors/file-stream.test.ts', 'tasks on named pipes without a peer']],
   "POSIX's resolution of symbolic links": [
     ['connect/worker/herder/file-access.test.ts', 'resolves a link before the .. that follows it'],

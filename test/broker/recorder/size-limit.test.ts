@@ -57,7 +57,9 @@ it.each([true, false])(
       const recording = openRecording(path);
       expect(recording.run()).toEqual({ kind: 'end' });
     }
-    expect(openRecording(record).run({ until: 1 })).toBeNull();
+    const paused = openRecording(record);
+    expect(paused.run({ until: 1 })).toBeNull();
+    paused.close();
     // The count includes requests that were handed over from the previous broker instance.
     let handledCount = 0;
     const replay = new Replay(record, {

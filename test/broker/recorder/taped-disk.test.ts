@@ -90,7 +90,8 @@ it.each([1, 2, 3, 4, 5, 6, 7, 8])(
     expect(told.length).toBe(STEPS);
     expect(statSync(path).size).toBeGreaterThan(1000);
 
-    const replay = new ReplayTape(new EventReader(path));
+    const reader = new EventReader(path);
+    const replay = new ReplayTape(reader);
     replay.isInside = true;
     const written = new TempFileStore();
     const again = new TapedDisk(
@@ -102,6 +103,7 @@ it.each([1, 2, 3, 4, 5, 6, 7, 8])(
     );
     expect(work(again, new Prng(seed))).toEqual(told);
     written.close();
+    reader.close();
   },
 );
 

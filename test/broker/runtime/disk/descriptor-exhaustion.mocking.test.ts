@@ -155,6 +155,7 @@ it('the log store fails when nothing can be closed and no descriptor becomes fre
   limit.left = 0;
   expect(() => disk.writeFileAtomic(`${root}/checkpoint`, Buffer.alloc(1), false)).toThrow('full');
   expect(disk.sizeBytes(pool.use(file))).toBe(0);
+  return disk.abandon();
 });
 
 describe.each(['EBUSY', 'EPERM'])('a file that another program has locked (%s)', (code) => {
