@@ -66,7 +66,11 @@ const BY_REASON: Record<string, Entry[]> = {
     ['containers/docker/hidden-data.test.ts', 'warns of a symbolic link, which could lead'],
   ],
   "reads into a socket's own buffer, which Odradek turns off on Windows": [
-    ['broker/runtime/net/direct-receive.test.ts', 'works with this Node version'],
+    [
+      'broker/runtime/net/direct-receive.test.ts',
+      'works with this Node version',
+      'receiveDirectly detects the end',
+    ],
   ],
 };
 

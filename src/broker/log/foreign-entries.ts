@@ -69,7 +69,9 @@ export function describeForeignEntry(
 
 /** Returns the I/O error for a broken link that stands for a broker's data. */
 export function brokenLinkError(path: string): Error {
-  const message = `${path} is a broken symbolic link: mount or restore its target, or remove the link if that data is lost`;
+  // This layer joins names with slashes, also on Windows.
+  const shown = /^[a-z]:\\/i.test(path) ? path.replaceAll('/', '\\') : path;
+  const message = `${shown} is a broken symbolic link: mount or restore its target, or remove the link if that data is lost`;
   return Object.assign(new Error(message), { code: 'ENOLINK' });
 }
 

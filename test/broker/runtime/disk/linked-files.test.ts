@@ -1,6 +1,7 @@
 /** A file that was moved elsewhere is read through its symbolic link, and copied back only to be changed. */
 import * as fs from 'node:fs';
 import { beforeEach, expect, it } from 'vitest';
+import { brokenLinkError } from '../../../../src/broker/log/foreign-entries.ts';
 import { FileDisk } from '../../../../src/broker/runtime/disk/file-disk.ts';
 import type { LinuxCalls } from '../../../../src/broker/runtime/net/linux-calls.ts';
 import { SocketSendfile } from '../../../../src/broker/runtime/net/socket-sendfile.ts';
@@ -118,4 +119,9 @@ it('a segment or an index whose link breaks is an error, and not an empty file',
   expect(() => disk.open(link, true)).toThrow(`${link} is a broken symbolic link`);
   expect(() => disk.readFile(index)).toThrow(`${index} is a broken symbolic link`);
   expect([isLink(link), fs.existsSync(target)]).toEqual([true, false]);
+});
+
+it("the error for a broken link has Windows' separators in a Windows path", () => {
+  expect(brokenLinkError('C:\\data/t-0').message).toMatch(/^C:\\data\\t-0 is/);
+  expect(brokenLinkError('/a\\b/t-0').message).toMatch(/^\/a\\b\/t-0 is/);
 });
