@@ -10,6 +10,7 @@ import { accepts } from '../../support/accepts.js';
 import { freePorts } from '../../support/free-port.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 
+const PASS = [process.execPath, '-v'];
 const [port, registryPort, uiPort] = await freePorts(3);
 const image = 'confluentinc/cp-kafka:7.6.0';
 const SERVER = '--bootstrap-server kafka:29092';
@@ -258,7 +259,7 @@ it('run --compose waits for its worker after a set-up that has fetched, on a clu
 
 it("run --log-level info shows a script's output", async () => {
   const directory = project({ init: { image, command: ['sh', '-c', 'echo step $$((1 + 1))'] } });
-  const args = ['run', '--compose', '--log-level', 'info', '--', process.execPath, '-v'];
+  const args = ['run', '--compose', '--log-level', 'info', '--', ...PASS];
   expect((await resultOf(odradek(directory, ...args))).output).toContain('init: step 2');
 });
 
@@ -311,18 +312,14 @@ it.each([
   ['echo a >/tmp/a; rm /tmp/a; cat /out/compose.yaml', false],
 ])('the script `%s` gets a warning about the host: %s', async (script, warns) => {
   const init = { image, volumes: ['.:/out'], command: ['sh', '-c', script] };
-  const { output } = await resultOf(
-    odradek(project({ init }), 'run', '--compose', '--', process.execPath, '-v'),
-  );
+  const { output } = await resultOf(odradek(project({ init }), 'run', '--compose', '--', ...PASS));
   expect(output).toContain(process.version);
   expect(output.includes('do not reach the host')).toBe(warns);
 });
 
 it('`run` does not blame the broker for a failed set-up script', async () => {
   const directory = project({ init: { image, command: ['sh', '-c', 'exit 3'] } });
-  const { output } = await resultOf(
-    odradek(directory, 'run', '--compose', '--', process.execPath, '-v'),
-  );
+  const { output } = await resultOf(odradek(directory, 'run', '--compose', '--', ...PASS));
   expect(output).toMatch(/the Compose stack did not start .*\n.*the service init/s);
 });
 
@@ -369,9 +366,7 @@ it("the console does not replace a UI's login in any form", async () => {
     { ...ui, ports: ['8080'], ...it },
   ]);
   const directory = project(Object.fromEntries(services), { login: 'login:\n  enabled: true' });
-  const { output } = await resultOf(
-    odradek(directory, 'run', '--compose', '--', process.execPath, '-v'),
-  );
+  const { output } = await resultOf(odradek(directory, 'run', '--compose', '--', ...PASS));
   expect(output.match(/^\w+(?= .*its own login)/gm)).toEqual(['json', 'flag', 'secret', 'nested']);
   expect(output).toMatch(/^open +Odradek's console/m);
 });
@@ -389,9 +384,7 @@ it('Redpanda accepts the topic configs of a later Kafka than the one that stands
       command: 'topic create t --brokers kafka:9092 -c message.timestamp.after.max.ms=1',
     },
   });
-  expect(
-    await resultOf(odradek(directory, 'run', '--compose', '--', process.execPath, '-v')),
-  ).toEqual({
+  expect(await resultOf(odradek(directory, 'run', '--compose', '--', ...PASS))).toEqual({
     code: 0,
     output: expect.stringContaining('set-up script, completed'),
   });

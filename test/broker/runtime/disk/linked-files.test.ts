@@ -1,5 +1,6 @@
 /** A file that was moved elsewhere is read through its symbolic link, and copied back only to be changed. */
 import * as fs from 'node:fs';
+import { normalize } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
 import { brokenLinkError } from '../../../../src/broker/log/foreign-entries.ts';
 import { FileDisk } from '../../../../src/broker/runtime/disk/file-disk.ts';
@@ -116,8 +117,8 @@ it('a segment or an index whose link breaks is an error, and not an empty file',
   const index = link.replace(/log$/, 'txnindex');
   fs.symlinkSync(target, index, 'file');
   fs.rmSync(target);
-  expect(() => disk.open(link, true)).toThrow(`${link} is a broken symbolic link`);
-  expect(() => disk.readFile(index)).toThrow(`${index} is a broken symbolic link`);
+  expect(() => disk.open(link, true)).toThrow(`${normalize(link)} is a broken symbolic link`);
+  expect(() => disk.readFile(index)).toThrow(`${normalize(index)} is a broken symbolic link`);
   expect([isLink(link), fs.existsSync(target)]).toEqual([true, false]);
 });
 
