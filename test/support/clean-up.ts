@@ -1,5 +1,9 @@
-/** A setup file that removes each test file's temporary directories. Its hook runs after the file's own hooks. */
-import { afterAll } from 'vitest';
+/** A setup file that keeps one test's leftovers from the next. Its `afterAll` runs after the file's own hooks. */
+import { afterAll, beforeEach } from 'vitest';
 import { removeTemporaryDirectories } from './temporary-directory.js';
 
 afterAll(removeTemporaryDirectories);
+// A command that runs in this process reports a failure here.
+beforeEach(() => {
+  process.exitCode = undefined;
+});
