@@ -12,7 +12,7 @@ import {
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import { freePort } from '../../support/free-port.js';
 import { writeStack } from '../../support/seeded-stack.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
@@ -47,8 +47,9 @@ const listing = (): string[] =>
 /** Deletes all that the broker has in the temporary directory, and waits until it is back. */
 async function clean(): Promise<void> {
   const before = listing();
+  // The broker may restore a file just before its directory is removed, which then fails.
   for (const name of readdirSync(temporary))
-    rmSync(join(temporary, name), { recursive: true, maxRetries: 5 });
+    await vi.waitFor(() => rmSync(join(temporary, name), { recursive: true }), 60_000);
   await expect.poll(listing).toEqual(before);
 }
 
