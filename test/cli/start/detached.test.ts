@@ -138,7 +138,8 @@ it('a broker shuts down if --detach is killed while it waits for the startup', a
   await waiting.stop('SIGKILL');
   await expect.poll(isRunning, PATIENT).toBe(false);
   // Windows may list the removed log until the broker's process has exited.
-  await expect.poll(controlFiles, PATIENT).toEqual([]);
+  if (process.platform === 'win32') await expect.poll(controlFiles, PATIENT).toEqual([]);
+  expect(controlFiles()).toEqual([]);
 });
 
 it('a suspended broker and a shared directory are reported', async () => {
