@@ -9,8 +9,8 @@ import type { AuditOptions, AuditReport } from '../verdict/findings/report-types
 import { Model } from '../verdict/model/model.ts';
 import type { OutputObserver } from '../verdict/model/open-write.ts';
 import { Timeline, type TimelineStep } from '../verdict/model/timeline.ts';
-import type { Reader } from '../verdict/model/traffic.ts';
-import { findUnknownFates } from '../verdict/rules/output-rules.ts';
+import type { HiddenWrite, Reader } from '../verdict/model/traffic.ts';
+import { findHiddenWrites, findUnknownFates } from '../verdict/rules/output-rules.ts';
 import type { AuditAccess } from './audit-access.ts';
 import { acceptedOf } from './audit-options.ts';
 import { AuditedPort } from './audited-port.ts';
@@ -116,6 +116,15 @@ export class TestAudit {
   /** Returns the topics with a failed write that may or may not have been given up. */
   unknownFates(): string[] {
     return findUnknownFates(this.current.model);
+  }
+
+  hiddenWrites(): HiddenWrite[] {
+    return findHiddenWrites(this.current.model);
+  }
+
+  /** Notes that a group gets no records, although the audit credits it with those of its client id. */
+  excludeFromInputs(groupId: string): void {
+    this.current.model.outputs.pausedGroups.add(groupId);
   }
 
   isPresent(groupId: string, memberId: string): boolean {

@@ -84,6 +84,7 @@ export class TrafficLog implements Trigger, OutputObserver {
       writers: [...this.writers.values()].map(writerOf),
       transactionalIds: [...this.transactionalIds],
       unknownFates: this.faults.audit.unknownFates(),
+      hiddenWrites: this.faults.audit.hiddenWrites(),
       ungroupedTopics: others,
       timeline: this.faults.audit.timeline(),
       gaps: [

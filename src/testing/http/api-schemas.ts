@@ -21,6 +21,7 @@ const INT64: Schema = { type: 'integer', format: 'int64' };
 const NULLABLE_TEXT: Schema = { type: ['string', 'null'] };
 const BASE64: Schema = { ...NULLABLE_TEXT, contentEncoding: 'base64' };
 const TIMESTAMP: Schema = { ...INT64, description: 'Milliseconds since the Unix epoch' };
+const TARGETS: Schema = arrayOf(objectOf({ name: TEXT, position: WHOLE_NUMBER }));
 const HEADER_VALUE: Schema = { oneOf: [NULLABLE_TEXT, ref('Bytes')] };
 const HEADERS: Schema = {
   ...mapOf({ oneOf: [HEADER_VALUE, arrayOf(HEADER_VALUE)] }),
@@ -84,7 +85,7 @@ const FAULT_SCHEMAS: Properties = {
         'For killWorker: the topics that the worker writes to',
       ),
       targets: described(
-        arrayOf(objectOf({ name: TEXT, position: WHOLE_NUMBER })),
+        TARGETS,
         'In place of the seed: the streams of an earlier run, each with the request to hit, or 0',
       ),
       form: objectOf(
@@ -102,6 +103,10 @@ const FAULT_SCHEMAS: Properties = {
           isSource: FLAG,
           isRetriable: FLAG,
           failsFetch: FLAG,
+          paused: described(
+            TARGETS,
+            'For failWrite: the readers of an earlier run. Those with position 1 get no records',
+          ),
           value: { type: 'string', enum: INSERTED_VALUES },
         },
       ),
@@ -156,6 +161,10 @@ const FAULT_SCHEMAS: Properties = {
     unknownFates: described(
       arrayOf(TEXT),
       'The topics with a failed write that may have been given up',
+    ),
+    hiddenWrites: described(
+      arrayOf(objectOf({ topic: TEXT, groups: arrayOf(TEXT), readers: arrayOf(TEXT) })),
+      'The failed writes that were given up, unless these groups cause them',
     ),
     gaps: arrayOf(TEXT),
     ungroupedTopics: described(arrayOf(TEXT), 'The topics that a client reads outside groups'),

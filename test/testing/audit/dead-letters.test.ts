@@ -2,6 +2,10 @@
 import { expect, it } from 'vitest';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { Audit } from '../../../src/testing/verdict/audit.ts';
+import {
+  findHiddenWrites,
+  findUnknownFates,
+} from '../../../src/testing/verdict/rules/output-rules.ts';
 import { batchOf } from '../../simulator/topics.ts';
 import { CLIENT, commit, deliver, NAME, send } from './core-events.ts';
 
@@ -70,24 +74,66 @@ it.each([
   },
 );
 
-it.each([
-  ['nothing', null, []],
-  ['the refused record', 1, ['sendErrorIgnored']],
-])("a relay that commits %s is judged by that, and not by a test's group", (_, offset, kinds) => {
+/** Groups with one client id fetch two records, a write is refused, and they commit their `offsets`. */
+function auditGroups(
+  offsets: Record<string, number | null>,
+  options: { storedCount?: number; paused?: string; commitsFirst?: boolean } = {},
+) {
+  const { storedCount = 0, paused, commitsFirst } = options;
   const audit = new Audit();
   const usual = { recordCount: 2, isOutput: true, isOneToOne: true };
-  audit.model.outputs.observer = { onStored: () => {}, findUsual: () => usual };
-  const { commits, partitions } = audit.model;
+  const { commits, partitions, outputs } = audit.model;
+  outputs.observer = { onStored: () => {}, findUsual: () => usual };
+  if (paused !== undefined) outputs.pausedGroups.add(paused);
   const history = partitions.of(NAME);
   send(audit, batchOf(['a', 'b']), { offset: 0 });
-  for (const groupId of ['relay', 'test'])
+  for (const groupId of Object.keys(offsets))
     commits.onAssigned(groupId, commits.members.of(groupId, 'm', CLIENT), [history], false);
   audit.apply({ type: 'fetched', client: CLIENT, name: history.name, offset: 0 });
   deliver(audit, CLIENT, history.name, 2, true);
   const bills = { topic: 'bills', topicId: 'bills', partition: 0 };
-  send(audit, batchOf(['a']), { name: bills, errorCode: ErrorCode.INVALID_RECORD });
+  for (let offset = 0; offset < storedCount; offset++)
+    send(audit, batchOf(['z']), { name: bills, offset });
+  const refuse = () =>
+    send(audit, batchOf(['a']), { name: bills, errorCode: ErrorCode.INVALID_RECORD });
+  if (!commitsFirst) refuse();
   const common = { client: CLIENT, memberId: 'm', history, wallMs: 0, isCompacted: () => false };
-  commit(audit, { ...common, groupId: 'test', offset: 2 });
-  if (offset !== null) commit(audit, { ...common, groupId: 'relay', offset });
-  expect(audit.report(0).risks.map(({ kind }) => kind)).toEqual(kinds);
+  for (const [groupId, offset] of Object.entries(offsets))
+    if (offset !== null) commit(audit, { ...common, groupId, offset });
+  if (commitsFirst) refuse();
+  const hidden = findHiddenWrites(audit.model);
+  for (const { topic, readers } of hidden) {
+    expect(findUnknownFates(audit.model)).toEqual([topic]);
+    expect(readers).toEqual(Object.keys(offsets).map((it) => `${NAME.topic} ${it}`));
+  }
+  return {
+    blamed: audit
+      .report(0)
+      .risks.map(({ kind, group }) => (kind === 'sendErrorIgnored' ? group : kind)),
+    hiding: hidden.flatMap(({ groups }) => groups),
+  };
+}
+
+it.each([
+  ['nothing', null, []],
+  ['the refused record', 1, ['relay']],
+])("a relay that commits %s is judged by that, and not by a test's group", (_, relay, blamed) => {
+  expect(auditGroups({ relay, test: 2 }).blamed).toEqual(blamed);
 });
+
+it.each([
+  [{ test: null, relay: 1 }, {}, [], ['test']],
+  [{ test: null, relay: 2, other: null }, {}, [], ['test', 'other']],
+  [{ test: null, relay: null }, {}, [], []],
+  [{ test: null, relay: 2 }, { commitsFirst: true }, [], ['test']],
+  [{ test: null, relay: 1 }, { storedCount: 1 }, [], []],
+  [{ test: null, relay: 1 }, { paused: 'test' }, ['relay'], []],
+  [{ test: null, relay: 2 }, { paused: 'test' }, ['relay'], []],
+  [{ first: 1, second: 1 }, { storedCount: 1 }, [], ['first']],
+  [{ first: 1, second: 1 }, { storedCount: 2 }, [], []],
+])(
+  'the commits %j with %j blame %j, and %j may hide a loss',
+  (offsets, options, blamed, hiding) => {
+    expect(auditGroups(offsets, options)).toEqual({ blamed, hiding });
+  },
+);

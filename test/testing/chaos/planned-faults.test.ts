@@ -241,6 +241,50 @@ it('after a failed fetch, a member is stalled while it keeps running without a c
   await waitUntil(async () => !(await faults())[0]!.isStalled, 'the recovery');
 });
 
+it.each(['classic', 'consumer'] as const)(
+  'a paused %s group gets no records, and hides no dropped write of another with its client id',
+  async (groupProtocol) => {
+    const paused = [
+      { name: 'orders billing', position: 0 },
+      { name: 'orders monitor-1', position: 1 },
+    ];
+    const { api, bootstrapServers, send, subscribe, read, commit, faults } = await start(
+      { type: 'refuse', count: 6, paused },
+      'bills shop',
+    );
+    await send('orders');
+    const client = new Client({ bootstrapServers, clientId: 'shop' });
+    onTestFinished(() => client.close());
+    const monitor = new Consumer(client, {
+      groupId: 'monitor-2',
+      offsetReset: 'earliest',
+      groupProtocol,
+    });
+    onTestFinished(() => monitor.close());
+    monitor.subscribe(['orders']);
+    let isRead = false;
+    const reading = waitUntil(async () => {
+      isRead = (await monitor.poll(50)).length > 0;
+      return isRead;
+    }, 'a record');
+    subscribe();
+    await read(1);
+    await expect(send('bills')).rejects.toThrow('INVALID_RECORD');
+    const remark = 'Group monitor-2 got no records';
+    await waitUntil(async () => (await faults())[0]!.text.includes(remark), 'the pause');
+    // The first attempt may have come before the pause. This one replaces it.
+    await expect(send('bills')).rejects.toThrow('INVALID_RECORD');
+    await commit(1);
+    expect([isRead, (await api.call('GET /testing/audit')).risks]).toMatchObject([
+      false,
+      [{ kind: 'sendErrorIgnored', group: 'billing' }],
+    ]);
+    // Another plan ends the pause.
+    await api.call('POST /testing/chaos', { body: { seed: 0, targets: [] } });
+    await reading;
+  },
+);
+
 it('the traffic shows a group that has committed all records but the last', async () => {
   const { api, send, subscribe, read, commit } = await start({ type: 'outage' }, 'bills shop');
   for (let count = 0; count < 3; count++) await send('orders');

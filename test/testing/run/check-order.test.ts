@@ -128,6 +128,53 @@ it.each([
   },
 );
 
+const MONITOR = { ...readerOf('orders', 'monitor'), commits: 'never', committedCount: 0 };
+const BESIDE_MONITOR = { readers: [BILLING, MONITOR], kinds: ['failWrite'] };
+const REFUSED = { topic: 'bills', fault: { topic: 'bills' } };
+const HIDDEN = {
+  ...REFUSED,
+  unknownFates: ['bills'],
+  hiddenWrites: [
+    { topic: 'bills', groups: ['monitor'], readers: ['orders monitor', 'orders billing'] },
+  ],
+};
+const PAUSED = [
+  { name: 'orders monitor', position: 1 },
+  { name: 'orders billing', position: 0 },
+];
+
+it.each<[string, Result, number, number]>([
+  ['is dropped again', { ...REFUSED, risk: 'sendErrorIgnored' }, 1, 1],
+  ['does not happen', { ...fails, streamCount: 0 }, 0, 3],
+  ['is still hidden', HIDDEN, 0, 3],
+])(
+  'pauses a group that may hide a loss once for each point, and the write then %s',
+  async (_, paused, status, count) => {
+    const result = await judge(({ form }) => (form?.paused ? paused : HIDDEN), BESIDE_MONITOR);
+    expect([result.status, result.text.includes('no bug found')]).toEqual([status, false]);
+    expect(result.plans.map(({ form }) => form?.paused).filter(Boolean)).toEqual(
+      Array(count).fill(PAUSED),
+    );
+  },
+);
+
+it('takes a test that fails without its paused consumer for no sign of a bug', async () => {
+  const script: Script = ({ form }) => (form?.paused ? { ...REFUSED, ...fails } : HIDDEN);
+  expect((await judge(script, BESIDE_MONITOR)).text).toMatch(/covered 3 of 3 points in 7 runs$/);
+});
+
+it.each<[string, Result, object]>([
+  ['no loss is hidden', REFUSED, {}],
+  [
+    'input and output are compared',
+    HIDDEN,
+    { relations: [{ input: 'orders', outputs: ['bills'] }] },
+  ],
+])('pauses no group if %s', async (_, result, options) => {
+  const { plans } = await judge(() => result, { ...BESIDE_MONITOR, ...options });
+  expect(plans.map(({ form }) => form?.paused)).toEqual([undefined, undefined, undefined]);
+});
+
 const BEHIND = { readers: [{ ...BILLING, committedCount: 0, isCaughtUp: false }] };
 const STALLS = { ...fails, ...BEHIND, fault: { isStalled: true } };
 const NEVER_REJOINS = { ...STALLS, fault: { isStalled: true, isIncomplete: true } };

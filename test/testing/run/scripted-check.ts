@@ -43,6 +43,7 @@ export const readerOf = (
 });
 export const BILLING: object = readerOf('orders', 'billing');
 
+const RISK = { severity: 'risk', sentence: 'seen', group: 'billing' };
 const EMPTY_AUDIT = { losses: [], accepted: [], producedRecords: 1, fetchedRecords: 1 };
 
 export type Result = {
@@ -57,6 +58,7 @@ export type Result = {
   /** The findings of the audit that `--accept` names. */
   accepted?: object[];
   unknownFates?: string[];
+  hiddenWrites?: object[];
   /** Fields of every fault, or a function that returns those of each stream. */
   fault?: object;
   /** The number of streams that appear before the command ends. */
@@ -115,6 +117,7 @@ export async function judge(
       topic,
       accepted = [],
       unknownFates = [],
+      hiddenWrites = [],
       fault,
       streamCount,
       writers = [FEEDER, OUTPUT],
@@ -122,14 +125,12 @@ export async function judge(
     }: Result = { ...options, ...(chaos && script(chaos)) };
     if (spendsBudget) search.budgetMs = -1;
     const faults = faultsOf(chaos, fault, streamCount);
-    const risks = risk
-      ? [{ kind: risk, severity: 'risk', sentence: 'seen', group: 'billing', topic }]
-      : [];
+    const risks = risk ? [{ ...RISK, kind: risk, topic }] : [];
     const audit = { ...EMPTY_AUDIT, fetchedRecords, risks, accepted, gaps: [] };
     return {
       faults,
       audit,
-      traffic: [{ writers, readers, transactionalIds: [], unknownFates, gaps: [] }],
+      traffic: [{ writers, readers, transactionalIds: [], unknownFates, hiddenWrites, gaps: [] }],
       exitStatus: fails ? 3 : 0,
       durationMs: hangs ? plan.limitMs : durationMs,
       problem: null,

@@ -20,6 +20,8 @@ it.each<[Fault, string, FaultForm, string[]]>([
   [{ type: 'refuse', count: 1, isSource: true }, 'failWrite', { variant: 0, isSource: true }, []],
   [{ type: 'fetchError' }, 'rollingRestart', { failsFetch: true }, []],
   [{ type: 'outage' }, 'failWrite', { isRetriable: true }, []],
+  [{ type: 'outage', paused: [] }, 'failWrite', { isRetriable: true, paused: [] }, []],
+  [{ type: 'refuse', count: 1, paused: [] }, 'failWrite', { variant: 0, paused: [] }, []],
   [{ type: 'insert', value: 'empty' }, 'badRecord', { value: 'empty' }, ['insert']],
   [{ type: 'insert', value: 'valid' }, 'badRecord', { value: 'valid' }, []],
   [{ type: 'rewind', timing: 'heldAck', isLater: true }, 'redeliver', { timing: 'heldAck', isLater: true }, ['rebalance', 'withhold']],

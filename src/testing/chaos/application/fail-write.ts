@@ -7,9 +7,10 @@ import { partitionNameOf } from '../../audit/watch.ts';
 import type { SeenRequest } from '../../faults/seen-request.ts';
 import type { FaultOptions } from '../../faults/types.ts';
 import type { ApplicationKind, ApplicationPlan } from '../../verdict/faults/chaos-kinds.ts';
-import { VARIANTS } from '../../verdict/faults/fault.ts';
-import { ordinal, producerText } from '../../verdict/faults/fault-text.ts';
+import { VARIANTS, WHOLE_RUN_MS } from '../../verdict/faults/fault.ts';
+import { type ChaosFault, ordinal, producerText } from '../../verdict/faults/fault-text.ts';
 import { ApplicationChaos } from './application-chaos.ts';
+import { GroupPause } from './group-pause.ts';
 
 /** No other write fails for this long, because it may be the dead letter. */
 const RECOVERY_MS = 5000;
@@ -23,14 +24,31 @@ export type Refusal = {
 
 export class FailWrite extends ApplicationChaos {
   protected readonly kind: ApplicationKind = 'failWrite';
-  protected readonly apiKeys: readonly number[] = [ApiKey.Produce];
+  private readonly pause: GroupPause | undefined =
+    'paused' in this.context.fault && this.context.fault.paused
+      ? new GroupPause(this.faults, this.context.fault.paused)
+      : undefined;
+  protected readonly apiKeys: readonly number[] = [ApiKey.Produce, ApiKey.OffsetFetch];
   protected readonly error: NonNullable<FaultOptions['error']> = 'INVALID_RECORD';
   private readonly isSource: boolean =
     this.context.fault.type === 'refuse' && this.context.fault.isSource === true;
   private readonly byTopic: Map<string, Refusal> = new Map();
   private refusedAtMs: number = -Infinity;
 
-  protected onRequest(seen: SeenRequest): undefined {
+  override list(): ChaosFault[] {
+    const remarks = [...(this.pause?.groupIds ?? [])].map(
+      (it) => ` Group ${it} got no records, so that it could not have caused the write.`,
+    );
+    return super.list().map((it) => ({ ...it, text: it.text + remarks.join('') }));
+  }
+
+  protected onRequest(seen: SeenRequest): Promise<void> | undefined {
+    if (seen.api.key === ApiKey.Produce) this.onWrite(seen);
+    else if (this.pause?.holds(seen)) return this.wait(WHOLE_RUN_MS);
+    return undefined;
+  }
+
+  private onWrite(seen: SeenRequest): void {
     const { acks, topicData } = seen.request as ProduceRequest;
     if (acks === 0) return;
     for (const data of topicData) {

@@ -10,17 +10,19 @@ import { FailWrite } from './fail-write.ts';
 const FETCH_WAIT_MS_MAX = 500;
 
 export class SourceWrite extends FailWrite {
-  protected override readonly apiKeys: readonly number[] = [ApiKey.Produce, ApiKey.Fetch];
+  protected override readonly apiKeys: readonly number[] = [
+    ApiKey.Produce,
+    ApiKey.Fetch,
+    ApiKey.OffsetFetch,
+  ];
   /** The topics that each connection has fetched. The later requests of a fetch session do not list them again. */
   private readonly fetchedTopics: WeakMap<object, Set<string>> = new WeakMap();
   private lastWriteMs: number = 0;
 
-  protected override onRequest(seen: SeenRequest): undefined {
+  protected override onRequest(seen: SeenRequest): Promise<void> | undefined {
     const { nowMs } = seen.node;
-    if (seen.api.key === ApiKey.Produce) {
-      this.lastWriteMs = nowMs;
-      return super.onRequest(seen);
-    }
+    if (seen.api.key === ApiKey.Produce) this.lastWriteMs = nowMs;
+    if (seen.api.key !== ApiKey.Fetch) return super.onRequest(seen);
     if ((seen.request['maxWaitMs'] as number) > FETCH_WAIT_MS_MAX)
       this.hitNow(seen, {}).replacedFields = { maxWaitMs: FETCH_WAIT_MS_MAX };
     const topics = this.fetchedTopics.get(seen.requester) ?? new Set();
@@ -30,5 +32,6 @@ export class SourceWrite extends FailWrite {
       if (topics.has(topic!))
         this.amend({ id }, { awaitedMs: Math.max(awaitedMs, Math.ceil(nowMs - this.lastWriteMs)) });
     }
+    return undefined;
   }
 }

@@ -89,7 +89,8 @@ function doubtAt(
   { form, trial }: SettledAttempt,
   scenes: readonly Scene[],
 ): Doubt | null {
-  if (faultAt(point, trial) === undefined) return null;
+  // A test fails anyway if its own consumer is paused.
+  if (faultAt(point, trial) === undefined || ('paused' in form && form.paused)) return null;
   if (hasCommandFailed(trial)) return { type: 'commandFailed', form, trial };
   const hasStopped = point.kind === 'failWrite' && hasLeftInput(point, trial, scenes);
   return hasStopped ? { type: 'consumerStopped', form, trial } : null;

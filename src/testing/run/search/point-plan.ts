@@ -4,7 +4,7 @@ import { messageOf } from '../../../base/error-message.ts';
 import { durationText, formatCount } from '../../../broker/core/why/formatting.ts';
 import { nowMs } from '../../../platform/real-time.ts';
 import type { ChaosKind } from '../../verdict/faults/chaos-kinds.ts';
-import { type Fault, kindOf } from '../../verdict/faults/fault.ts';
+import { type Fault, kindOf, WHOLE_RUN_MS } from '../../verdict/faults/fault.ts';
 import {
   findRefusedWriter,
   hasStalled,
@@ -19,6 +19,7 @@ import { faultAt, hasCommandFailed, type Trial } from '../../verdict/judge/trial
 import { Baseline } from '../../verdict/model/baseline.ts';
 import { mayMistakeInput, withoutFalseInputs } from '../../verdict/model/roles.ts';
 import { abandonedWriteFinding } from '../../verdict/rules/comparison-rules.ts';
+import { attemptsWithPause } from '../../verdict/search/hidden-writes.ts';
 import { type Attempt, type Miss, PointQueue } from '../../verdict/search/point-queue.ts';
 import { type Point, planPoints } from '../../verdict/search/points.ts';
 import type { ExitStatus } from '../foreground-command.ts';
@@ -38,8 +39,6 @@ import { type Plan, search } from './search.ts';
 const SLOW_MARGIN_MS = 10_000;
 /** The part of the budget that one run with many points may take. */
 const CAP_SHARE = 1 / 3;
-/** Records that are withheld for this long arrive in no run. */
-const STARVATION_MS = 24 * 3_600_000;
 
 /** The attempt is null for the run without faults. */
 type PointStep = Step & { readonly attempt: Attempt | null };
@@ -97,6 +96,8 @@ class PointPlan implements Plan<PointStep> {
     const shown: Progress = this.findings.red === null ? progress : { type: 'failed' };
     this.attempts.push({ ...attempt, points, trial, progress: shown });
     this.repeatUnsureWrites(attempt);
+    for (const it of attemptsWithPause(this.runs.application, attempt, trial))
+      this.queue.repeat(it);
     const results = pointResults(this.queue.results(), this.attempts, this.runs.baseline.scenes);
     this.note(progressLine(results, points, shown, this.queue.nextFormOf(points[0]!)));
   }
@@ -166,7 +167,7 @@ class PointPlan implements Plan<PointStep> {
           ? [{ broker, streams, index, position: 1 }]
           : [],
       );
-      const fault: Fault = { type: 'withhold', durationMs: STARVATION_MS };
+      const fault: Fault = { type: 'withhold', durationMs: WHOLE_RUN_MS };
       const starved = await this.run({ chaos: { fault, sites }, isShown: false });
       // Each starved test waits for its result, so the cap may have come before the test that makes this write.
       if (starved.isCapped && !runs.baseline.isComplete(broker, writer, starved.traffic)) continue;

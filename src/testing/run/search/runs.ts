@@ -1,7 +1,6 @@
 /** Runs the command for a search, within its time limit, and keeps what the runs have shown. */
 
-import type { Target } from '../../verdict/faults/aim.ts';
-import { type Fault, kindOf } from '../../verdict/faults/fault.ts';
+import { type Fault, kindOf, type Target } from '../../verdict/faults/fault.ts';
 import type { FindingOptions } from '../../verdict/findings/acceptance.ts';
 import { type Knowledge, type Mode, surveyFinding } from '../../verdict/judge/survey.ts';
 import { judge } from '../../verdict/judge/table.ts';

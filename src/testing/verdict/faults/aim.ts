@@ -3,11 +3,9 @@
 import { NameMatcher } from '../model/name-matcher.ts';
 import { topicOf } from '../model/traffic.ts';
 import type { ApplicationPlan } from './chaos-kinds.ts';
+import type { Target } from './fault.ts';
 import type { FaultForm } from './fault-form.ts';
 import type { Moment, PlannedFault } from './schedule.ts';
-
-/** A stream of the run without faults, and the position of the request to hit. Position 0 leaves it alone. */
-export type Target = { readonly name: string; readonly position: number };
 
 export function aimedFaultId(index: number): string {
   return `point-${index + 1}`;

@@ -2,7 +2,14 @@
 
 import { unreachable } from '../../../base/assert.ts';
 import type { ApplicationPlan, ChaosKind } from './chaos-kinds.ts';
-import { type Fault, type InsertedValue, scopeOf, type Timing, VARIANTS } from './fault.ts';
+import {
+  type Fault,
+  type InsertedValue,
+  scopeOf,
+  type Target,
+  type Timing,
+  VARIANTS,
+} from './fault.ts';
 import type { ChaosAction, Moment } from './schedule.ts';
 
 export type FaultForm = {
@@ -27,6 +34,8 @@ export type FaultForm = {
   readonly isSource?: boolean;
   /** For `failWrite`: the error is retriable, and lasts until the client gives up. */
   readonly isRetriable?: boolean;
+  /** For `failWrite`: the readers of an earlier run. The groups of those with a position get no records. */
+  readonly paused?: readonly Target[];
   /** For `badRecord`. */
   readonly value?: InsertedValue;
 };
@@ -43,9 +52,10 @@ function ownFormOf(fault: Fault): FaultForm {
       return {
         ...variantOf(VARIANTS.refusalCount, fault.count),
         ...(fault.isSource && { isSource: true }),
+        ...(fault.paused && { paused: fault.paused }),
       };
     case 'outage':
-      return { isRetriable: true };
+      return { isRetriable: true, ...(fault.paused && { paused: fault.paused }) };
     case 'fetchError':
       return { failsFetch: true };
     case 'insert':
@@ -75,7 +85,7 @@ function ownFormOf(fault: Fault): FaultForm {
 
 export function faultOf(kind: ChaosKind, form: FaultForm): Fault {
   const { timing, variant, moment, action, keepsCommits, splitMs, stallMs } = form;
-  const { copiedTopics, isLater, isSource, isRetriable, value = 'null' } = form;
+  const { copiedTopics, isLater, isSource, isRetriable, paused, value = 'null' } = form;
   const chosen = <Value>(values: readonly Value[]): Value | undefined =>
     variant === undefined ? undefined : values[variant];
   switch (kind) {
@@ -83,8 +93,8 @@ export function faultOf(kind: ChaosKind, form: FaultForm): Fault {
       if (form.failsFetch) return { type: 'fetchError' };
       return { type: 'restart', step: moment && action && { moment, action } };
     case 'failWrite':
-      if (isRetriable) return { type: 'outage' };
-      return { type: 'refuse', count: chosen(VARIANTS.refusalCount), isSource };
+      if (isRetriable) return { type: 'outage', paused };
+      return { type: 'refuse', count: chosen(VARIANTS.refusalCount), isSource, paused };
     case 'badRecord':
       return { type: 'insert', value };
     case 'slowAck':

@@ -27,6 +27,9 @@ export const ACK_MS_MAX = 7000;
 /** A test that waits 15 s for a result passes if its records are this late. A consumer that takes longer is stuck. */
 export const STALL_MS = 14_000;
 
+/** Records that are kept back for this long arrive in no run. */
+export const WHOLE_RUN_MS: number = 24 * 3_600_000;
+
 /** The values that a seed chooses from, by `ApplicationPlan.variant`. Their order is part of what a seed selects. */
 export const VARIANTS = {
   /** How often a record is refused. Six times outlast a usual retry loop, and still let an endless one finish. */
@@ -53,8 +56,14 @@ export const INSERTED_HEADER = 'odradek-inserted';
 /** How many later deliveries of one group a run repeats. Each costs a heartbeat interval. */
 export const LATER_ROUNDS_MAX = 30;
 
+/** A stream of an earlier run, and the position of the request to hit. Position 0 leaves it alone. */
+export type Target = { readonly name: string; readonly position: number };
+
 /** With `isLater`, a fault spares the first records of its stream, and hits each later delivery instead. */
 export type Scope = { readonly isLater?: boolean | undefined };
+
+/** `paused` lists the readers of an earlier run. Those with a position get no records, so that they cannot cause the write. */
+type Pause = { readonly paused?: readonly Target[] | undefined };
 
 type Rejoin = Scope & {
   readonly timing?: Timing | undefined;
@@ -68,13 +77,13 @@ export type Fault =
       readonly step?: { readonly moment: Moment; readonly action: ChaosAction } | undefined;
     }
   /** A write fails with an error that no client library retries. With `isSource`, it need not follow a read. */
-  | {
+  | ({
       readonly type: 'refuse';
       readonly count?: Variant<'refusalCount'> | undefined;
       readonly isSource?: boolean | undefined;
-    }
+    } & Pause)
   /** A write fails with a retriable error until the client gives up. */
-  | { readonly type: 'outage' }
+  | ({ readonly type: 'outage' } & Pause)
   /** A group's first Fetch with records gets a retriable error instead. */
   | { readonly type: 'fetchError' }
   /** A further record is written just before a real one. */

@@ -2,14 +2,10 @@
 import type { FieldDigests } from '../../../protocol/records/record-digests.ts';
 import type { GroupProgress, Ownership } from './group-progress.ts';
 import type { SentBatch } from './sent-batch.ts';
+import type { UsualWriter } from './traffic.ts';
 
 /** What a run without faults has stored for an output, and whether its input is known to cause it. */
-type Usual = {
-  readonly recordCount: number;
-  readonly isOutput: boolean;
-  readonly isOneToOne: boolean;
-  readonly isInDoubt?: boolean;
-};
+type Usual = Omit<UsualWriter, 'name'>;
 
 /** Links the audit to other runs of the same command. A name is a topic, a space, and a client id. */
 export interface OutputObserver {

@@ -35,6 +35,7 @@ const OTHER_OUTPUTS_MAX = 100;
 
 export class Outputs {
   observer: OutputObserver | null = null;
+  readonly pausedGroups: Set<string> = new Set();
   private readonly log: FindingLog;
   private readonly commits: Commits;
   private readonly outputs: RecentItems<Output> = new RecentItems(PARTITIONS_MAX);
@@ -152,6 +153,7 @@ export class Outputs {
     const upstream = all.filter((it) => {
       const { topic } = it.history.name;
       if (it.deliveredEnd < 0 || topic === outputTopic || downstream.has(it.groupId)) return false;
+      if (this.pausedGroups.has(it.groupId)) return false;
       // The connections of a process that exits close in any order.
       const isRunning = it.owner.member.isPresent || isExiting;
       return isRunning && (this.firstReadSteps.find(topic) ?? Infinity) < output.step;

@@ -49,12 +49,22 @@ export type Reader = {
   readonly lastUncommitted?: { readonly partition: number; readonly offset: number };
 };
 
+/** A failed write that was given up if the group with the most commits causes it. */
+export type HiddenWrite = {
+  readonly topic: string;
+  /** The other groups that may cause it. */
+  readonly groups: readonly string[];
+  /** The names of all readers, in the order of their assignment, by which a later run recognizes random names. */
+  readonly readers: readonly string[];
+};
+
 export type Traffic = {
   readonly writers: readonly Writer[];
   readonly readers: readonly Reader[];
   readonly transactionalIds: readonly string[];
   /** The topics with a failed write of which the audit cannot tell whether the application has given it up. */
   readonly unknownFates: readonly string[];
+  readonly hiddenWrites?: readonly HiddenWrite[];
   /** A sentence for each part of the traffic that has no points. */
   readonly gaps: readonly string[];
   /** The topics that a client reads outside consumer groups. */

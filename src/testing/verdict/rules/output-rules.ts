@@ -7,11 +7,13 @@ import type { Evidence } from '../findings/finding-kinds.ts';
 import type { GroupProgress } from '../model/group-progress.ts';
 import type { Model } from '../model/model.ts';
 import { isCommitted, type OpenWrite, type Output } from '../model/open-write.ts';
+import type { HiddenWrite } from '../model/traffic.ts';
 
 const DEAD_LETTER_NAME =
   /dlq|dlt|dead.?letter|(?:^|[._-])(?:retry|errors?|rejected|poison)(?:$|[._-])/i;
 
 type Flow = Pick<Model, 'outputs' | 'commits'>;
+type GroupCommits = { readonly groupId: string; readonly count: number };
 type Fate = 'replaced' | 'dropped' | 'unknown';
 
 export function findDroppedWrites(model: Flow): Evidence[] {
@@ -29,19 +31,50 @@ export function findUnknownFates(model: Flow): string[] {
         !isPassedOver(model, it) &&
         mayBeDropped(it, committedInputCount(model, it)),
     );
-  return [
-    ...new Set([...writesWithFate(model, 'unknown'), ...partial].map(({ name }) => name.topic)),
-  ];
+  const topics = [...writesWithFate(model, 'unknown'), ...partial].map(({ name }) => name.topic);
+  return [...new Set([...topics, ...findHiddenWrites(model).map(({ topic }) => topic)])];
 }
 
-/** Judges a refused write whose application has stopped before it has committed all that it had fetched. */
+/** Returns the refused writes that only the commits of all groups together have passed over. */
+export function findHiddenWrites(model: Flow): HiddenWrite[] {
+  return model.outputs
+    .openWrites()
+    .filter(
+      (it) =>
+        hasOpenInput(it) &&
+        !isPassedOver(model, it) &&
+        isOutrun(it, committedInputCount(model, it)),
+    )
+    .map((write) => ({
+      topic: write.name.topic,
+      groups: groupsByCommits(model, write)
+        .slice(0, -1)
+        .map(({ groupId }) => groupId),
+      readers: [...new Set([...model.commits.progresses()].map(readerNameOf))],
+    }));
+}
+
+/**
+ * Judges a refused write whose application has stopped before it has committed all that it had fetched. A test's own group
+ * may have received records too, so only the group with the fewest commits proves anything.
+ */
 function isPassedOver(model: Flow, write: OpenWrite): boolean {
-  if (write.errorCode === null || write.transaction !== null || isCommitted(write)) return false;
-  // A test's own group may read the input too, so only what every group has committed proves anything.
-  const counts = [...groupBy(write.inputs, ({ progress }) => progress.groupId).values()].map(
-    (inputs) => committedInputCount(model, { ...write, inputs }),
-  );
-  return isOutrun(write, Math.min(...counts));
+  return hasOpenInput(write) && isOutrun(write, groupsByCommits(model, write)[0]!.count);
+}
+
+/** Returns whether a write was refused outside a transaction, and some of its possible input is uncommitted. */
+function hasOpenInput(write: OpenWrite): boolean {
+  return write.errorCode !== null && write.transaction === null && !isCommitted(write);
+}
+
+/** Returns the groups that may have caused a write, with the fewest committed records first. */
+function groupsByCommits(model: Flow, write: OpenWrite): GroupCommits[] {
+  return [...groupBy(write.inputs, ({ progress }) => progress.groupId)]
+    .map(([groupId, inputs]) => ({
+      groupId,
+      count: committedInputCount(model, { ...write, inputs }),
+    }))
+    .sort((a, b) => a.count - b.count);
 }
 
 function writesWithFate(model: Flow, fate: 'dropped' | 'unknown'): OpenWrite[] {
@@ -58,12 +91,15 @@ function writesWithFate(model: Flow, fate: 'dropped' | 'unknown'): OpenWrite[] {
   });
 }
 
+function readerNameOf({ groupId, history }: GroupProgress): string {
+  return `${history.name.topic} ${groupId}`;
+}
+
 /** Counts in all partitions of the input topics, because some may have had their first record after the write. */
 function committedInputCount({ commits }: Flow, { inputs }: OpenWrite): number {
-  const keyOf = ({ groupId, history }: GroupProgress): string => `${history.name.topic} ${groupId}`;
-  const keys = new Set(inputs.map(({ progress }) => keyOf(progress)));
+  const keys = new Set(inputs.map(({ progress }) => readerNameOf(progress)));
   let count = 0;
-  for (const it of commits.progresses()) if (keys.has(keyOf(it))) count += it.committedCount;
+  for (const it of commits.progresses()) if (keys.has(readerNameOf(it))) count += it.committedCount;
   return count;
 }
 

@@ -169,6 +169,49 @@ async function awaitedEvent() {
   };
 }
 
+/**
+ * The bug: a failed write is caught, and its order is committed. The test's own group reads the orders too, with the same
+ * client id, and commits nothing. In the version `uncommitted`, only that group commits, so nothing is lost.
+ */
+async function monitoredInput() {
+  const databaseMs = 200;
+  const commits = version !== 'uncommitted';
+  const producer = await connectProducer(file);
+  let bill = (key) => producer.send({ topic: 'bills', messages: [{ key, value: 'bill' }] });
+  await consume(file, 'orders', () => ({
+    autoCommit: commits,
+    async eachMessage({ message: { key } }) {
+      await sleep(databaseMs);
+      try {
+        await bill(key);
+      } catch (error) {
+        if (!isBuggy) throw error;
+      }
+    },
+  }));
+  const monitor = kafka.consumer({ groupId: 'monitor' });
+  file.after(() => monitor.disconnect());
+  const ordered = new Set();
+  await monitor.subscribe({ topics: ['orders'], fromBeginning: true });
+  await monitor.run({
+    autoCommit: !commits,
+    eachMessage: async ({ message }) => void ordered.add(`${message.key}`),
+  });
+  const billed = await watch(file, 'bills');
+  return {
+    async 'bills each order'() {
+      await send('orders', { 'order-1': 10, 'order-2': 20 });
+      await until(() => ordered.size === 2 && billed.has('order-2'));
+    },
+    async regression() {
+      bill = failingOnce(bill);
+      await send('orders', { 'order-1': 10, 'order-2': 20 });
+      await until(() => billed.has('order-2'));
+      assert.ok(billed.has('order-1'));
+    },
+  };
+}
+
 /** The bug: a value that is not an order makes the handler throw, and kafkajs delivers it again without end. */
 async function badRecord() {
   const totals = new Map();
@@ -212,6 +255,7 @@ const programs = {
   'seen-before-send': seenBeforeSend,
   'charge-and-bill': chargeAndBill,
   'awaited-event': awaitedEvent,
+  'monitored-input': monitoredInput,
   'kafkajs-bad-record': badRecord,
 };
 runTests(await programs[name]());

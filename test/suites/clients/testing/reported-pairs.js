@@ -27,7 +27,8 @@ const REPORTED = {
 /**
  * Further pairs, which were written for bugs that a check can miss: a repeat in a later test, a retriable write error, an
  * outbox, a crash, a database's error, a record that cannot be parsed, and the last test of a long suite. In
- * `awaited-event`, the check's own timing makes the test fail, which must not count against the corrected version.
+ * `awaited-event`, the check's own timing makes the test fail, which must not count against the corrected version. In
+ * `monitored-input`, a test's group reads the input too.
  */
 const HIDDEN = {
   node: [
@@ -35,6 +36,7 @@ const HIDDEN = {
     'seen-before-send',
     'charge-and-bill',
     'awaited-event',
+    'monitored-input',
     'kafkajs-bad-record',
   ],
   python: [
@@ -69,6 +71,7 @@ const VERDICTS = {
   'seen-before-send': { fails: 'sendErrorIgnored', inject: 'failWrite' },
   'charge-and-bill': { fails: 'notIdempotent', inject: 'redeliver' },
   'awaited-event': { fails: 'notIdempotent', inject: 'redeliver' },
+  'monitored-input': { fails: 'sendErrorIgnored', inject: 'failWrite' },
   outbox: { asks: 'writeNotRetried', inject: 'failWrite' },
   'dropped-batch': { fails: 'sendErrorIgnored' },
   'kafkajs-bad-record': BAD_RECORD,
@@ -80,6 +83,7 @@ const VERDICTS = {
 
 /** A bad record has two corrections: `corrected` skips it, and `dead-letters` writes it to the topic `parked`. */
 function versionsOf(name) {
+  if (name === 'monitored-input') return ['buggy', 'corrected', 'uncommitted'];
   return ['buggy', 'corrected', ...(name.endsWith('-bad-record') ? ['dead-letters'] : [])];
 }
 
