@@ -101,7 +101,7 @@ function createProject() {
   symlinkSync(join(root, 'node_modules'), join(outer, 'node_modules'));
   const modules = join(outer, 'project', 'node_modules');
   // A copy, because the package must find its peers in this project.
-  for (const path of ['package.json', 'bin', 'dist/bundle', 'dist/types'])
+  for (const path of ['package.json', 'NOTICE', 'bin', 'docker', 'dist/bundle', 'dist/types'])
     cpSync(join(root, path), join(modules, 'odradek', path), { recursive: true });
   for (const name of RUNNERS)
     symlinkSync(join(root, 'test/suites/install/node_modules', name), join(modules, name));
