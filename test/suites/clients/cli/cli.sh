@@ -68,25 +68,7 @@ share_case() {
   odradek groups delete "$topic"
 }
 
-check() {
-  local name=$1 started=$SECONDS
-  shift
-  [[ $name =~ $CASE ]] || return 0
-  # The case runs in a separate shell, because `set -e` has no effect inside a condition.
-  bash -x "${BASH_SOURCE[0]}" --case "$@" >"$DIRECTORY/$name.log" 2>&1 && local result=0 || local result=$?
-  if [ $result -eq 0 ]; then
-    echo "ok $SUITE $name ($((SECONDS - started)) s)"
-  else
-    echo "FAILED $SUITE $name: $(grep '^+' "$DIRECTORY/$name.log" | tail -1)"
-    tail -20 "$DIRECTORY/$name.log"
-  fi
-}
-
-if [ "${1:-}" = --case ]; then
-  shift
-  "$@"
-  exit
-fi
+source "$(dirname "$0")/../run-case.sh"
 check topics topics_case
 for codec in none gzip snappy lz4 zstd; do check "codec-$codec" codec_case "$codec"; done
 check formats formats_case

@@ -6,7 +6,8 @@ import { promisify } from 'node:util';
 import { launcher } from '../../../support/process/odradek.js';
 import { startTarget } from '../../../support/process/target.js';
 import { until } from '../../../support/until.js';
-import { expectEqual, runCase } from '../cluster/quorum.js';
+import { expectEqual } from '../cluster/quorum.js';
+import { runCase } from '../run-case.js';
 
 const run = promisify(execFile);
 const GROUP = `my $(touch evaluated) "group's`;

@@ -9,6 +9,7 @@ import { launcher } from '../../../support/process/odradek.js';
 import { checkSendfileUse, sendfileConfigs } from '../../../support/sendfile-use.js';
 import { until } from '../../../support/until.js';
 import { Producer } from '../producer.js';
+import { tryCase } from '../run-case.js';
 import { threeNodes } from './three-nodes.js';
 
 const run = promisify(execFile);
@@ -81,13 +82,6 @@ async function killCase(context, python, hasSendfile) {
   }
 }
 
-export async function runClusterKillSuite(context, python, hasSendfile) {
-  const startMs = performance.now();
-  try {
-    const summary = await killCase(context, python, hasSendfile);
-    const elapsedSeconds = ((performance.now() - startMs) / 1000).toFixed(1);
-    context.report(`ok ${context.suite} kills (${elapsedSeconds} s, ${summary})`);
-  } catch (error) {
-    context.report(`FAILED ${context.suite} kills: ${error.message.replaceAll('\n', ' ')}`);
-  }
+export function runClusterKillSuite(context, python, hasSendfile) {
+  return tryCase(context, 'kills', () => killCase(context, python, hasSendfile));
 }

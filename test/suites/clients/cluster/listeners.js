@@ -5,7 +5,8 @@ import { startTimeoutMs } from '../../../support/process/node.js';
 import { launcher } from '../../../support/process/odradek.js';
 import { run } from '../../../support/run.js';
 import { untilSucceeds } from '../../../support/until.js';
-import { runCase, withCluster } from './quorum.js';
+import { runCase } from '../run-case.js';
+import { withCluster } from './quorum.js';
 import { QuorumCluster } from './quorum-cluster.js';
 
 const MAP = 'listener.security.protocol.map';

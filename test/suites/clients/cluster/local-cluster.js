@@ -8,7 +8,8 @@ import { accepts } from '../../../support/accepts.js';
 import { startTimeoutMs } from '../../../support/process/node.js';
 import { launcher, Odradek } from '../../../support/process/odradek.js';
 import { until } from '../../../support/until.js';
-import { expectEqual, runCase } from './quorum.js';
+import { runCase } from '../run-case.js';
+import { expectEqual } from './quorum.js';
 
 const run = promisify(execFile);
 const BROKERS = 3;

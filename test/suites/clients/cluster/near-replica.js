@@ -7,7 +7,7 @@ import { freePorts } from '../../../support/free-port.js';
 import { Program } from '../../../support/process/program.js';
 import { until } from '../../../support/until.js';
 import { Producer } from '../producer.js';
-import { runCase } from './quorum.js';
+import { runCase } from '../run-case.js';
 import { threeNodes } from './three-nodes.js';
 
 const SELECTOR = 'org.apache.kafka.common.replica.RackAwareReplicaSelector';

@@ -6,7 +6,8 @@ import { truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { startTimeoutMs } from '../../../support/process/node.js';
 import { until } from '../../../support/until.js';
-import { checkEqualLogs, checkQuorum, killLeader, Load, runCase, withCluster } from './quorum.js';
+import { runCase } from '../run-case.js';
+import { checkEqualLogs, checkQuorum, killLeader, Load, withCluster } from './quorum.js';
 import { QuorumCluster } from './quorum-cluster.js';
 
 const RECORDS = 300;

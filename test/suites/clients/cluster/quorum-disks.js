@@ -2,7 +2,8 @@
 
 import { startTimeoutMs } from '../../../support/process/node.js';
 import { until } from '../../../support/until.js';
-import { checkEqualLogs, checkQuorum, expectEqual, runCase, withCluster } from './quorum.js';
+import { runCase } from '../run-case.js';
+import { checkEqualLogs, checkQuorum, expectEqual, withCluster } from './quorum.js';
 import { QuorumCluster } from './quorum-cluster.js';
 
 export async function runDisksSuite(context, javaProgram) {

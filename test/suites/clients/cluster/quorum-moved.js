@@ -6,7 +6,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { startTimeoutMs } from '../../../support/process/node.js';
 import { until } from '../../../support/until.js';
-import { checkEqualLogs, checkQuorum, expectEqual, Load, runCase, withCluster } from './quorum.js';
+import { runCase } from '../run-case.js';
+import { checkEqualLogs, checkQuorum, expectEqual, Load, withCluster } from './quorum.js';
 import { QuorumCluster } from './quorum-cluster.js';
 
 /** These configs give a snapshot about every thirty topics, which is fetched in many chunks. */

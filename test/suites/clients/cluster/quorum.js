@@ -5,23 +5,12 @@ import { spawnSync } from 'node:child_process';
 import { startTimeoutMs } from '../../../support/process/node.js';
 import { launcher } from '../../../support/process/odradek.js';
 import { until } from '../../../support/until.js';
+import { runCase } from '../run-case.js';
 import { QuorumCluster } from './quorum-cluster.js';
 
 const KILLS = 4;
 const RECORDS = 500;
 const TAIL_BYTES_MAX = 4096;
-
-/** Runs and reports one case. A failure ends the suite, because later cases depend on the state of earlier ones. */
-export async function runCase(context, name, run) {
-  const startMs = performance.now();
-  const summary = await run().catch((error) => {
-    throw new Error(`${name}: ${error.message}`);
-  });
-  const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
-  context.report(
-    `ok ${context.suite} ${name} (${[`${seconds} s`, summary].filter(Boolean).join(', ')})`,
-  );
-}
 
 /** Calls `run`, prints the nodes' logs if it fails, and always stops the cluster. */
 export async function withCluster(cluster, run) {

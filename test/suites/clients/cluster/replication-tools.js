@@ -6,7 +6,8 @@ import { join } from 'node:path';
 import { startTimeoutMs } from '../../../support/process/node.js';
 import { launcher } from '../../../support/process/odradek.js';
 import { until } from '../../../support/until.js';
-import { expectEqual, runCase, withCluster } from './quorum.js';
+import { runCase } from '../run-case.js';
+import { expectEqual, withCluster } from './quorum.js';
 import { QuorumCluster } from './quorum-cluster.js';
 
 const REASSIGN = 'kafka-reassign-partitions';

@@ -7,8 +7,8 @@ import { freePort } from '../../../support/free-port.js';
 import { Program } from '../../../support/process/program.js';
 import { startTarget } from '../../../support/process/target.js';
 import { until } from '../../../support/until.js';
-import { runCase } from '../cluster/quorum.js';
 import { newNode } from '../installed.js';
+import { runCase } from '../run-case.js';
 import { connectKafkaJs } from './group-matrix.js';
 
 const EARLY = ['KafkaJS', 'Sarama', 'Sarama 1.43', 'kafka-go', 'Java'];

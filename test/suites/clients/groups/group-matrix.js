@@ -15,6 +15,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Program } from '../../../support/process/program.js';
 import { startTarget } from '../../../support/process/target.js';
 import { until } from '../../../support/until.js';
+import { tryCase } from '../run-case.js';
 import { GroupHistory } from './group-history.js';
 import { reportStandstill } from './group-report.js';
 
@@ -242,15 +243,8 @@ async function runFlow(context, program) {
 
 /** Runs the suite for one client. `program` is the command that starts a member. */
 export async function runGroupSuite(context, program) {
-  const startMs = performance.now();
   const dataDir = join(context.directory, 'data');
   context.server = await startTarget(context.target, dataDir, { configs: brokerConfigs });
-  try {
-    const summary = await runFlow(context, program);
-    const elapsedSeconds = ((performance.now() - startMs) / 1000).toFixed(1);
-    context.report(`ok ${context.suite} members (${elapsedSeconds} s, ${summary})`);
-  } catch (error) {
-    context.report(`FAILED ${context.suite} members: ${error.message.replaceAll('\n', ' ')}`);
-    console.log(`the end of the broker's log:\n${context.server.logTail()}`);
-  }
+  const showLog = () => console.log(`the end of the broker's log:\n${context.server.logTail()}`);
+  await tryCase(context, 'members', () => runFlow(context, program), showLog);
 }

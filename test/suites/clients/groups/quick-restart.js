@@ -13,6 +13,7 @@ import { launcher } from '../../../support/process/odradek.js';
 import { Program } from '../../../support/process/program.js';
 import { startTarget } from '../../../support/process/target.js';
 import { until } from '../../../support/until.js';
+import { tryCase } from '../run-case.js';
 import { connectKafkaJs } from './group-matrix.js';
 
 const JOIN_GROUP = 11;
@@ -165,15 +166,11 @@ async function runQuickRestartSuite(context, clients) {
   await producer.connect();
   for (const [name, program] of clients) {
     const application = new Application(name, program, { proxy, producer, bootstrap });
-    try {
+    await tryCase(context, name, async () => {
       await producer.send({ topic: name, messages: [{ value: 'x' }] });
-      const waitedMs = Math.round(await application.run());
-      context.report(`ok ${context.suite} ${name} (first record ${waitedMs} ms after the kill)`);
-    } catch (error) {
-      context.report(`FAILED ${context.suite} ${name}: ${error.message.replaceAll('\n', ' ')}`);
-    } finally {
-      await application.kill();
-    }
+      return `first record ${Math.round(await application.run())} ms after the kill`;
+    });
+    await application.kill();
   }
   await producer.disconnect();
   proxy.server.close();

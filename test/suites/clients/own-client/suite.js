@@ -4,8 +4,8 @@
 // form; 3 kills each node once).
 import { kafkaJava } from '../../../support/kafka/java.js';
 import { until } from '../../../support/until.js';
-import { runCase } from '../cluster/quorum.js';
 import { threeNodes } from '../cluster/three-nodes.js';
+import { runCase } from '../run-case.js';
 import { checkCopied } from '../transactions/copy-history.js';
 
 const KILLS = Number(process.env['KILLS'] ?? 1);

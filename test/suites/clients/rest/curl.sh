@@ -24,23 +24,5 @@ consume_case() {
   ask -X DELETE "$instance"
 }
 
-check() {
-  local name=$1 started=$SECONDS
-  shift
-  [[ $name =~ $CASE ]] || return 0
-  # The case runs in a separate shell, because `set -e` has no effect inside a condition.
-  bash "${BASH_SOURCE[0]}" --case "$@" >"$DIRECTORY/$name.log" 2>&1 && local result=0 || local result=$?
-  if [ $result -eq 0 ]; then
-    echo "ok $SUITE $name ($((SECONDS - started)) s)"
-  else
-    echo "FAILED $SUITE $name: $(tail -1 "$DIRECTORY/$name.log")"
-    cat "$DIRECTORY/$name.log"
-  fi
-}
-
-if [ "${1:-}" = --case ]; then
-  shift
-  "$@"
-  exit
-fi
+source "$(dirname "$0")/../run-case.sh"
 check curl consume_case

@@ -17,6 +17,7 @@ import {
 } from '../../../schema/core/protobuf/cases.js';
 import { ProtocComparison } from '../../../schema/core/protobuf/protoc-comparison.js';
 import { startTarget } from '../../../support/process/target.js';
+import { tryCase } from '../run-case.js';
 import { withOwnServer } from './own-server.js';
 
 const isFull = process.env['PROTOC_FULL'] === '1';
@@ -47,14 +48,8 @@ export async function runProtocSuite(context, venv) {
     'invalid-files': () => checkInvalidFiles(protoc),
     'recorded-answers': () => checkRecordedAnswers(protoc),
   };
-  for (const [name, run] of Object.entries(cases)) {
-    if (!new RegExp(context.pattern).test(name)) continue;
-    try {
-      context.report(`ok ${context.suite} ${name} (${await run()} files)`);
-    } catch (error) {
-      context.report(`FAILED ${context.suite} ${name}: ${error.message.slice(0, 3000)}`);
-    }
-  }
+  for (const [name, run] of Object.entries(cases))
+    await tryCase(context, name, async () => `${await run()} files`);
   context.server = await startTarget(context.target, join(context.directory, 'data'));
   await withOwnServer(context, ['schema-registry', '--log-level', 'warn'], (url) => {
     const environment = { SCHEMA_REGISTRY: url, PYTHONPATH: 'python' };

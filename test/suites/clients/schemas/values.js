@@ -11,6 +11,7 @@ import {
   toJavaScript,
   toJsonText,
 } from '../../../schema/values/random-values.js';
+import { tryCase } from '../run-case.js';
 
 const SCHEMA_COUNT = 100;
 const VALUE_COUNT = 10;
@@ -65,14 +66,8 @@ export async function runValuesSuite(context, java, python) {
     'avro-examples': () => compareAvroExamples(serde, java),
     'protobuf-random': () => compareRandom(serde, 'PROTOBUF', protobuf),
   };
-  for (const [name, run] of Object.entries(cases)) {
-    if (!new RegExp(context.pattern).test(name)) continue;
-    try {
-      context.report(`ok ${context.suite} ${name} (${await run()} values)`);
-    } catch (error) {
-      context.report(`FAILED ${context.suite} ${name}: ${error.message.slice(0, 3000)}`);
-    }
-  }
+  for (const [name, run] of Object.entries(cases))
+    await tryCase(context, name, async () => `${await run()} values`);
 }
 
 async function ask([command, args], jobs) {

@@ -8,6 +8,7 @@ import { launcher } from '../../../support/process/odradek.js';
 import { Program } from '../../../support/process/program.js';
 import { run } from '../../../support/run.js';
 import { until } from '../../../support/until.js';
+import { tryCase } from '../run-case.js';
 import { OTHER_REALM, TOPIC, withKerberos } from './kerberos.js';
 import { odradek } from './security.js';
 
@@ -263,12 +264,7 @@ export function runKerberosClientSuite(context) {
   const cases = { ...credentialCases, ...refusalCases, ...productCases, ...lifetimeCases };
   return withKerberos(context, { services, configs }, async (realm) => {
     const setup = new Setup(context, realm);
-    for (const [name, test] of Object.entries(cases)) {
-      if (!new RegExp(context.pattern).test(name)) continue;
-      await test(setup).then(
-        () => context.report(`ok ${context.suite} ${name}`),
-        (error) => context.report(`FAILED ${context.suite} ${name}: ${error.message}`),
-      );
-    }
+    for (const [name, test] of Object.entries(cases))
+      await tryCase(context, name, async () => void (await test(setup)));
   });
 }

@@ -8,9 +8,10 @@ import { freePort } from '../../../support/free-port.js';
 import { Kdc, keytabModule, REALM } from '../../../support/kdc.js';
 import { startTimeoutMs } from '../../../support/process/node.js';
 import { until } from '../../../support/until.js';
-import { runCase, withCluster } from '../cluster/quorum.js';
+import { withCluster } from '../cluster/quorum.js';
 import { QuorumCluster } from '../cluster/quorum-cluster.js';
 import { Producer } from '../producer.js';
+import { runCase } from '../run-case.js';
 
 const NODE_IDS = [1, 2, 3];
 const ACKED_BETWEEN = 1000;

@@ -9,6 +9,7 @@ import { launcher } from '../../../support/process/odradek.js';
 import { Program } from '../../../support/process/program.js';
 import { startTarget } from '../../../support/process/target.js';
 import { until } from '../../../support/until.js';
+import { tryCase } from '../run-case.js';
 
 const keystores = fileURLToPath(new URL('../../../fixtures/keystores', import.meta.url));
 const topic = 'secured';
@@ -90,19 +91,14 @@ export class Client {
     return this.check(wanted, what, login, 10);
   }
 
-  async check(wanted, what, login, triesMax) {
-    const name = `${this.name}-${what}`;
-    if (!new RegExp(this.context.pattern).test(name)) return;
-    try {
+  check(wanted, what, login, triesMax) {
+    return tryCase(this.context, `${this.name}-${what}`, async () => {
       for (let tries = 1; ; tries++) {
         const outcome = await this.logIn(...login);
-        if (outcome.split(' ')[0] === wanted) break;
+        if (outcome.split(' ')[0] === wanted) return;
         if (tries === triesMax) throw new Error(`${outcome} instead of ${wanted}`);
       }
-      this.context.report(`ok ${this.context.suite} ${name}`);
-    } catch (error) {
-      this.context.report(`FAILED ${this.context.suite} ${name}: ${error.message}`);
-    }
+    });
   }
 
   async logIn(protocol, mechanism = '', user = '', password = '', seconds = '') {

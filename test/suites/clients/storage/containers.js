@@ -10,7 +10,8 @@ import { Child } from '../../../support/process/child.js';
 import { startTimeoutMs } from '../../../support/process/node.js';
 import { launcher } from '../../../support/process/odradek.js';
 import { until } from '../../../support/until.js';
-import { expectEqual, runCase } from '../cluster/quorum.js';
+import { expectEqual } from '../cluster/quorum.js';
+import { runCase } from '../run-case.js';
 
 const run = promisify(execFile);
 const NEW_NAMESPACE = [

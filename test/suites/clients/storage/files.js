@@ -7,21 +7,12 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 import { startTarget } from '../../../support/process/target.js';
+import { tryCase } from '../run-case.js';
 
 const golden = fileURLToPath(new URL('../../../fixtures/golden/', import.meta.url));
 /** Matches the lines in which DumpLogSegments reports a damaged file. */
 const complaints =
   /exception|error:|mismatch|corrupt|invalid|could not|failed|isvalid: false|non-?consecutive|out of order|found entries|trailing/i;
-
-async function runCase(context, name, check) {
-  if (!new RegExp(context.pattern).test(name)) return;
-  try {
-    const summary = await check();
-    context.report(`ok ${context.suite} ${name}${summary ? ` (${summary})` : ''}`);
-  } catch (error) {
-    context.report(`FAILED ${context.suite} ${name}: ${error.message.slice(0, 2000)}`);
-  }
-}
 
 function filesUnder(directory, suffix) {
   const names = readdirSync(directory, { recursive: true });
@@ -62,7 +53,7 @@ async function dumpCases(context, javaProgram, dataDir, recordCount) {
   const offsets = logs.filter((file) => file.includes('__consumer_offsets-'));
   const data = logs.filter((file) => !/__[a-z_]+-\d+\/\d+\.log$/.test(file));
   const see = (name, files, check, ...options) =>
-    runCase(context, `dump-${name}`, async () => {
+    tryCase(context, `dump-${name}`, async () => {
       const output = await dump(javaProgram, files, ...options);
       return `${files.length} files${check ? `, ${check(output)}` : ''}`;
     });
@@ -131,10 +122,10 @@ export async function runFilesSuite(context, python, javaProgram) {
   await dumpCases(context, javaProgram, dataDir, 7 * count);
   const moved = join(context.directory, 'moved');
   cpSync(dataDir, moved, { recursive: true });
-  await runCase(context, 'apache-kafka-goes-on', () =>
+  await tryCase(context, 'apache-kafka-goes-on', () =>
     withServer('kafka', moved, (server) => program(server, 'go-on')),
   );
-  await runCase(context, 'and-back-again', () =>
+  await tryCase(context, 'and-back-again', () =>
     withServer(context.target, moved, (server) => program(server, 'again')),
   );
 }
@@ -212,7 +203,7 @@ export async function runGoldenSuite(context, javaProgram) {
     const text = gunzipSync(readFileSync(join(golden, `${records}.jsonl.gz`))).toString();
     const wanted = byPartition(text.split('\n'));
     const name = sample.replace('apache-kafka-4.3.1-', '');
-    await runCase(context, name, async () => {
+    await tryCase(context, name, async () => {
       const directory = join(context.directory, name);
       mkdirSync(directory);
       spawnSync('tar', ['-xzf', join(golden, `${sample}.tar.gz`), '-C', directory]);

@@ -6,6 +6,7 @@ import { freePort } from '../../../support/free-port.js';
 import { startTarget } from '../../../support/process/target.js';
 import { checkSendfileUse, sendfileConfigs } from '../../../support/sendfile-use.js';
 import { Producer } from '../producer.js';
+import { tryCase } from '../run-case.js';
 
 /** How many more records must be acknowledged before each kill. Small values kill right after a restart. */
 const ackedBeforeKills = [20_000, 500, 60_000, 5_000];
@@ -36,20 +37,7 @@ async function killCase(context, python, mode, hasSendfile) {
   }
 }
 
-async function runKillCase(context, mode, run) {
-  if (!new RegExp(context.pattern).test(mode)) return;
-  const startMs = performance.now();
-  try {
-    const summary = await run();
-    const elapsedSeconds = ((performance.now() - startMs) / 1000).toFixed(1);
-    context.report(`ok ${context.suite} ${mode} (${elapsedSeconds} s, ${summary})`);
-  } catch (error) {
-    context.report(`FAILED ${context.suite} ${mode}: ${error.message.replaceAll('\n', ' ')}`);
-  }
-}
-
 export async function runKillSuite(context, python, hasSendfile) {
-  for (const mode of ['idempotent', 'plain']) {
-    await runKillCase(context, mode, () => killCase(context, python, mode, hasSendfile));
-  }
+  for (const mode of ['idempotent', 'plain'])
+    await tryCase(context, mode, () => killCase(context, python, mode, hasSendfile));
 }

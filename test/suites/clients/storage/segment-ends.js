@@ -7,8 +7,9 @@ import kafkajs from 'kafkajs';
 import { startTimeoutMs } from '../../../support/process/node.js';
 import { launcher } from '../../../support/process/odradek.js';
 import { until, untilSucceeds } from '../../../support/until.js';
-import { expectEqual, runCase, withCluster } from '../cluster/quorum.js';
+import { expectEqual, withCluster } from '../cluster/quorum.js';
 import { QuorumCluster } from '../cluster/quorum-cluster.js';
+import { runCase } from '../run-case.js';
 
 const NODE_CONFIGS = {
   'log.cleanup.policy': 'compact',

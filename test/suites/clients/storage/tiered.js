@@ -9,8 +9,9 @@ import { startTimeoutMs } from '../../../support/process/node.js';
 import { launcher } from '../../../support/process/odradek.js';
 import { startTarget } from '../../../support/process/target.js';
 import { until } from '../../../support/until.js';
-import { expectEqual, runCase, withCluster } from '../cluster/quorum.js';
+import { expectEqual, withCluster } from '../cluster/quorum.js';
 import { QuorumCluster } from '../cluster/quorum-cluster.js';
+import { runCase } from '../run-case.js';
 
 const COMPRESSED = {
   'rsm.config.compression.enabled': 'true',

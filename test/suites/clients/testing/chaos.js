@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { launcher } from '../../../support/process/odradek.js';
 import { run } from '../../../support/run.js';
-import { runCase } from '../cluster/quorum.js';
+import { runCase, tryCase } from '../run-case.js';
 import { mistakeSuites } from './mistakes.js';
 import { verdictSuites } from './verdicts.js';
 
@@ -53,12 +53,7 @@ async function runChaosSuite(context, [command, args], bugs) {
       },
     ],
   ]);
-  for (const [name, check] of cases) {
-    if (!new RegExp(context.pattern).test(name)) continue;
-    await runCase(context, name, check).catch(({ message }) => {
-      context.report(`FAILED ${context.suite} ${message}`);
-    });
-  }
+  for (const [name, check] of cases) await tryCase(context, name, check);
 }
 
 /** Defines the short form, and a suite for each client. `python` and `go` return the paths of programs once these are installed. */

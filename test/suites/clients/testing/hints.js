@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { Program } from '../../../support/process/program.js';
 import { root, run } from '../../../support/run.js';
 import { until } from '../../../support/until.js';
-import { runCase } from '../cluster/quorum.js';
 import { go, python } from '../installed.js';
+import { tryCase } from '../run-case.js';
 
 const KAFKAS_RESPONSES = ['--strict', '--short-waits'];
 const timeoutMs = 120_000;
@@ -27,11 +27,10 @@ const CALLS = {
 
 /** `readers` are the programs of ready.js, whose members start at the end of the log. */
 export async function runHintsSuite(context, readers) {
-  const isSelected = (name) => new RegExp(context.pattern).test(name);
-  for (const [call, name] of Object.entries(CALLS).filter(([it]) => isSelected(it)))
-    await runCase(context, call, () => checkCall(call, name));
-  for (const reader of readers.filter(([it]) => isSelected(`${it}-skips`)))
-    await runCase(context, `${reader[0]}-skips`, () => checkSkips(reader));
+  for (const [call, name] of Object.entries(CALLS))
+    await tryCase(context, call, () => checkCall(call, name));
+  for (const reader of readers)
+    await tryCase(context, `${reader[0]}-skips`, () => checkSkips(reader));
 }
 
 function runCall(call, options, exitCode) {

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { launcher } from '../../../support/process/odradek.js';
 import { run } from '../../../support/run.js';
-import { runCase } from '../cluster/quorum.js';
+import { tryCase } from '../run-case.js';
 
 const records = Array.from({ length: 20 }, (_, at) => ({
   key: `order-${at}`,
@@ -73,11 +73,7 @@ export function mistakeSuites({ python }) {
         ...mistakes.map((it) => [it[0], () => findMistake(relay(), it)]),
         ...faults.map((it) => [`correct-${it}`, () => passTenSeeds(relay(), it)]),
       ];
-      for (const [title, check] of cases.filter(([it]) => new RegExp(context.pattern).test(it))) {
-        await runCase(context, title, check).catch(({ message }) =>
-          context.report(`FAILED ${context.suite} ${message}`),
-        );
-      }
+      for (const [title, check] of cases) await tryCase(context, title, check);
     };
     return { name, needs, waits: true, targets: ['odradek'], run };
   };

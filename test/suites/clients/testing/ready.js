@@ -3,7 +3,7 @@
 
 import { Program } from '../../../support/process/program.js';
 import { until } from '../../../support/until.js';
-import { runCase } from '../cluster/quorum.js';
+import { runCase } from '../run-case.js';
 
 const PARTITIONS = [0, 1, 2];
 const timeoutMs = 120_000;

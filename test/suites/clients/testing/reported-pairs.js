@@ -8,7 +8,7 @@
 import assert from 'node:assert/strict';
 import { launcher } from '../../../support/process/odradek.js';
 import { run } from '../../../support/run.js';
-import { runCase } from '../cluster/quorum.js';
+import { tryCase } from '../run-case.js';
 
 const TIMEOUT_MS = 180_000;
 const CHECK_TIMEOUT_MS = 900_000;
@@ -135,12 +135,8 @@ function defineSuites(prefix, namesByLanguage, programs) {
         for (const version of versionsOf(name)) {
           const cases = [[`${name}-${version}`, validate]];
           if (name in VERDICTS) cases.push([`${name}-${version}-check`, check]);
-          for (const [title, test] of cases) {
-            if (!new RegExp(context.pattern).test(title)) continue;
-            await runCase(context, title, () => test(programs[language](), name, version)).catch(
-              ({ message }) => context.report(`FAILED ${context.suite} ${message}`),
-            );
-          }
+          for (const [title, test] of cases)
+            await tryCase(context, title, () => test(programs[language](), name, version));
         }
       }
     },

@@ -3,7 +3,7 @@
 
 import { Program } from '../../../support/process/program.js';
 import { until } from '../../../support/until.js';
-import { runCase } from '../cluster/quorum.js';
+import { runCase } from '../run-case.js';
 
 const topic = 'flow';
 const partitions = [0, 1];

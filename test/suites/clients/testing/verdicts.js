@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { launcher } from '../../../support/process/odradek.js';
 import { run } from '../../../support/run.js';
-import { runCase } from '../cluster/quorum.js';
+import { tryCase } from '../run-case.js';
 import { reportedSuites } from './reported-pairs.js';
 
 const RUNS_MAX = 18;
@@ -110,12 +110,8 @@ export function verdictSuites({ python, go }) {
     );
     if (language === 'python') cases.push(['unseen-repeat', judgeUnseenRepeat]);
     const run = async (context) => {
-      for (const [title, test] of cases) {
-        if (!new RegExp(context.pattern).test(title)) continue;
-        await runCase(context, title, () => test(programs[language]())).catch(({ message }) =>
-          context.report(`FAILED ${context.suite} ${message}`),
-        );
-      }
+      for (const [title, test] of cases)
+        await tryCase(context, title, () => test(programs[language]()));
     };
     return {
       name,

@@ -10,6 +10,7 @@ import { Program } from '../../../support/process/program.js';
 import { startTarget } from '../../../support/process/target.js';
 import { until } from '../../../support/until.js';
 import { connectKafkaJs, connectProducer } from '../groups/group-matrix.js';
+import { tryCase } from '../run-case.js';
 
 export const inputTopic = 'input';
 export const outputTopic = 'output';
@@ -203,17 +204,11 @@ export async function readOutput(run, { kafka, producer }) {
 }
 
 /** Performs the run, and reports it as the suite's only case. */
-export async function runKills(run, name) {
-  const { context } = run;
-  const startMs = performance.now();
-  try {
-    const summary = await run.run();
-    const elapsedSeconds = ((performance.now() - startMs) / 1000).toFixed(1);
-    context.report(`ok ${context.suite} ${name} (${elapsedSeconds} s, ${summary})`);
-  } catch (error) {
+export function runKills(run, name) {
+  const showLogs = async () => {
     await run.killInstances();
-    context.report(`FAILED ${context.suite} ${name}: ${error.message.replaceAll('\n', ' ')}`);
     console.log(`${run.said.slice(-80).join('\n')}\nthe end of the broker's log:`);
-    console.log(context.server?.logTail());
-  }
+    console.log(run.context.server?.logTail());
+  };
+  return tryCase(run.context, name, () => run.run(), showLogs);
 }

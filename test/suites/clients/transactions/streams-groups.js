@@ -8,7 +8,8 @@ import { startTimeoutMs } from '../../../support/process/node.js';
 import { launcher } from '../../../support/process/odradek.js';
 import { Program } from '../../../support/process/program.js';
 import { until } from '../../../support/until.js';
-import { expectEqual, runCase } from '../cluster/quorum.js';
+import { expectEqual } from '../cluster/quorum.js';
+import { runCase } from '../run-case.js';
 import { group, KillRun, partitionCount } from './kill-run.js';
 import { checkCounts } from './streams.js';
 
