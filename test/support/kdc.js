@@ -1,11 +1,10 @@
 // Runs MIT's KDC (Debian's krb5-kdc and krb5-admin-server) for throwaway realms, on loopback and from one directory.
-import { spawn } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { accepts } from './accepts.js';
 import { freePort } from './free-port.js';
+import { Child } from './process/child.js';
 import { run } from './run.js';
-import { until } from './until.js';
 
 export const REALM = 'ODRADEK.TEST';
 export const ENCRYPTION_TYPES = [
@@ -84,16 +83,9 @@ ${ofRealms.join('')}[domain_realm]
   async start() {
     const args = ['-n', ...this.realms.flatMap((realm) => ['-r', realm])];
     const env = { ...process.env, ...this.environment };
-    const child = spawn('krb5kdc', args, { env, stdio: 'ignore' });
-    const kill = () => child.kill('SIGKILL');
-    process.once('exit', kill);
-    const exited = new Promise((resolve) => child.once('close', resolve));
-    this.stop = async () => {
-      process.off('exit', kill);
-      kill();
-      await exited;
-    };
-    await until('the KDC to listen', 60_000, () => accepts(`127.0.0.1:${this.port}`));
+    const kdc = new Child('krb5kdc', args, { env });
+    this.stop = () => kdc.kill();
+    await kdc.until('the KDC to listen', () => accepts(`127.0.0.1:${this.port}`), 60_000);
   }
 
   run(command, ...args) {

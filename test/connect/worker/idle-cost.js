@@ -1,13 +1,11 @@
 // Prints the CPU time that a broker and its Connect worker spend on idle FileStream connectors. It needs Linux.
 //
 //   npm run suite -- idle-connectors source|sink [COUNT]
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { Child } from '../../support/process/child.js';
 import { until } from '../../support/until.js';
 import { childrenOf, exactCpuSeconds } from '../../tools/bench/machine.js';
 
@@ -31,12 +29,9 @@ const connectors = Array.from({ length: count }, (_, at) => ({ name: `c${at}`, .
 writeFileSync(join(cwd, 'connectors.json'), JSON.stringify(connectors));
 writeFileSync(join(cwd, 'lines.txt'), '');
 const args = [PROGRAM, ...START.split(' '), '--connect', 'connectors.json'];
-const broker = spawn(process.execPath, args, { cwd, stdio: ['ignore', 'pipe', 'inherit'] });
-const exited = once(broker, 'exit');
+const broker = new Child(process.execPath, args, { cwd, stdio: ['ignore', 'pipe', 'inherit'] });
 try {
-  const { value: line } = await createInterface(broker.stdout)[Symbol.asyncIterator]().next();
-  if (line === undefined) throw new Error('the broker did not start');
-  const { connectUrl } = JSON.parse(line);
+  const { connectUrl } = JSON.parse((await broker.printed(/.*\n/))[0]);
   const isRunning = async () => {
     const all = await (await fetch(`${connectUrl}/connectors?expand=status`)).json();
     return connectors.every(({ name }) => all[name]?.status.tasks[0]?.state === 'RUNNING');
@@ -50,7 +45,6 @@ try {
   const percent = (100 * (cpuSeconds() - before)) / WINDOW_SECONDS;
   console.log(`${count} idle ${kind}s: ${percent.toFixed(1)} % of a core`);
 } finally {
-  broker.kill();
-  await exited;
+  await broker.stop();
   rmSync(cwd, { recursive: true });
 }

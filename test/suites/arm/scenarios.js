@@ -1,15 +1,13 @@
 // The scenarios for arm64. Each takes the command line of `odradek`, and an empty directory.
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { once } from 'node:events';
 import { existsSync, readFileSync, readlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import kafkajs from 'kafkajs';
 import { freePort } from '../../support/free-port.js';
+import { Child } from '../../support/process/child.js';
 import { run } from '../../support/run.js';
 import { checkSendfileUse, sendfileConfigs } from '../../support/sendfile-use.js';
-import { until } from '../../support/until.js';
 
 const WITH_QEMU = join(import.meta.dirname, 'with-qemu.sh');
 /** The timeout only catches hangs. */
@@ -34,28 +32,20 @@ async function withBroker(command, directory, configs, work) {
   const overrides = Object.entries(configs).flatMap((it) => ['--override', it.join('=')]);
   const args = ['start', '--json', '--with-stdin', '--port', '0', '--data-dir', dataDir];
   args.push('--log-level', 'info');
-  const child = spawn(WITH_QEMU, [...command, ...args, ...overrides], { cwd: directory });
-  const output = { stdout: '', stderr: '' };
-  for (const name of Object.keys(output)) child[name].on('data', (it) => (output[name] += it));
-  const closed = once(child, 'close');
-  const hasExited = () => (child.exitCode ?? child.signalCode) !== null;
+  const child = new Child(WITH_QEMU, [...command, ...args, ...overrides], { cwd: directory });
   try {
-    await until('startup', TIMEOUT_MS, () => output.stdout.includes('\n') || hasExited());
-    assert.ok(!hasExited(), 'startup failed');
+    const [, address] = await child.printed(/"bootstrapServers":"(.+?)"/, TIMEOUT_MS);
     assert.match(readlinkSync(`/proc/${child.pid}/exe`), /qemu-aarch64/);
     const stop = async () => {
-      child.kill('SIGTERM');
-      await until('shutdown', TIMEOUT_MS, hasExited);
-      assert.deepEqual(await closed, [0, null]);
+      assert.equal(await child.stop('SIGTERM', TIMEOUT_MS), 0);
       assert.ok(existsSync(join(dataDir, '.kafka_cleanshutdown')));
     };
-    await work({ address: JSON.parse(output.stdout).bootstrapServers, dataDir, directory, stop });
+    await work({ address, dataDir, directory, stop });
   } catch (error) {
-    console.log(output.stderr);
+    console.log(child.output);
     throw error;
   } finally {
-    child.kill('SIGKILL');
-    await closed;
+    await child.kill();
   }
 }
 

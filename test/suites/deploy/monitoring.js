@@ -1,11 +1,10 @@
 // The dashboard, the alert rules and the scrape config, against a real Prometheus.
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
 import { freePort } from '../../support/free-port.js';
+import { Child } from '../../support/process/child.js';
 import { root, run, temporaryDirectory } from '../../support/run.js';
 import { untilSucceeds } from '../../support/until.js';
 import { composeNodes } from './deployments.js';
@@ -157,8 +156,7 @@ async function withPrometheus(nodes, use) {
     `--web.listen-address=${address}`,
     '--log.level=error',
   ];
-  const server = spawn(tools.prometheus(), args, { cwd, stdio: 'inherit' });
-  const exited = once(server, 'exit');
+  const server = new Child(tools.prometheus(), args, { cwd, stdio: 'inherit' });
   try {
     await use(async (query) => {
       const response = await fetch(
@@ -169,7 +167,6 @@ async function withPrometheus(nodes, use) {
       return data.result.map(({ value }) => Number(value[1]));
     });
   } finally {
-    server.kill('SIGKILL');
-    await exited;
+    await server.kill();
   }
 }

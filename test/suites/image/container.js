@@ -1,9 +1,9 @@
 // Helpers for containers of the image under test, and for a client on the host.
-import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { Child } from '../../support/process/child.js';
 import { run } from '../../support/run.js';
 
 export const image = 'odradek-test';
@@ -62,19 +62,8 @@ class Container {
 
   /** Resolves when the container's log matches the pattern. Rejects with the log if the container exits first. */
   async logged(pattern) {
-    const child = spawn('docker', ['logs', '--follow', this.id], { timeout: START_TIMEOUT_MS });
-    let text = '';
-    const found = await new Promise((resolve) => {
-      for (const stream of [child.stdout, child.stderr]) {
-        stream.setEncoding('utf8').on('data', (chunk) => {
-          text += chunk;
-          if (pattern.test(text)) resolve(true);
-        });
-      }
-      child.once('close', () => resolve(false));
-    });
-    child.kill();
-    if (!found) throw new Error(`no ${pattern} in the log:\n${text.slice(-3000)}`);
+    const logs = new Child('docker', ['logs', '--follow', this.id]);
+    await logs.printed(pattern, START_TIMEOUT_MS).finally(() => logs.kill());
   }
 
   /** Runs `docker stop`, and resolves to its duration and the container's exit code. */

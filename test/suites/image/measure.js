@@ -1,12 +1,12 @@
 // Measures the time from `docker run` to the first response. For comparison, it also measures the same Node and broker
 // outside a container, and an empty container, which shows Docker's own overhead.
-import { spawn } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { freePort } from '../../support/free-port.js';
+import { Child } from '../../support/process/child.js';
 import { run } from '../../support/run.js';
 import { until } from '../../support/until.js';
 import { image, variables } from './container.js';
@@ -60,11 +60,10 @@ async function timeOutside(directory, installed) {
   // Node reads extra CA certificates at every startup, and the container has none.
   const { NODE_EXTRA_CA_CERTS, ...environment } = process.env;
   const startMs = performance.now();
-  const child = spawn(join(directory, 'local', 'bin', 'node'), args, {
+  const child = new Child(join(directory, 'local', 'bin', 'node'), args, {
     stdio: 'ignore',
     env: environment,
   });
-  const ended = new Promise((resolve) => child.once('exit', resolve));
   const seconds = await untilAnswer(port, startMs);
   // The first run must write the compile cache for the later runs.
   await until('compiled code', TIMEOUT_MS, () =>
@@ -72,8 +71,7 @@ async function timeOutside(directory, installed) {
       COMPILED.test(name),
     ),
   );
-  child.kill();
-  await ended;
+  await child.stop();
   return seconds;
 }
 

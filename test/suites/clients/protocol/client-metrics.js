@@ -1,13 +1,12 @@
 // Tests client metrics (KIP-714): the metrics that a Java and a librdkafka producer push appear in the broker's
 // `/metrics`, and stay there after the producer has exited.
-import { execFile, spawn } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { freePort } from '../../../support/free-port.js';
 import { launcher } from '../../../support/process/odradek.js';
 import { startTarget } from '../../../support/process/target.js';
-import { until } from '../../../support/until.js';
-import { expectEqual, runCase } from '../cluster/quorum.js';
+import { expectEqual } from '../cluster/quorum.js';
 
 const run = promisify(execFile);
 const RECORDS = 20;
@@ -21,6 +20,9 @@ for line in sys.stdin:
     producer.produce("metrics", line.strip())
     producer.flush(30)
 `;
+
+import { Program } from '../../../support/process/program.js';
+import { runCase } from '../run-case.js';
 
 class MetricsRun {
   constructor(context, python) {
@@ -68,21 +70,17 @@ class MetricsRun {
   }
 
   async produce(client, name) {
-    const [command, args] = this.producers[client]();
-    const producer = spawn(command, args, {
-      env: { ...process.env, BOOTSTRAP: this.server.bootstrap, JIT_LEVEL: '1' },
-      stdio: ['pipe', 'ignore', 'inherit'],
-    });
-    const ended = new Promise((resolve) => producer.on('close', resolve));
+    const environment = { BOOTSTRAP: this.server.bootstrap, JIT_LEVEL: '1' };
+    const producer = new Program(client, this.producers[client](), environment);
     try {
-      for (let count = 0; count < RECORDS; count++) producer.stdin.write(`${count}\n`);
+      for (let count = 0; count < RECORDS; count++) producer.command(count);
       const isTold = async () => (await this.find(name, client)) !== null;
-      await until(`${name} of ${client}`, WAIT_MS, isTold);
-      producer.stdin.end();
-      expectEqual('its end', await ended, 0);
+      await producer.until(`${name} of ${client}`, isTold, WAIT_MS);
+      producer.child.stdin.end();
+      expectEqual('its end', await producer.ended, 0);
       expectEqual('told after its end', await isTold(), true);
     } finally {
-      producer.kill('SIGKILL');
+      await producer.kill();
     }
   }
 }

@@ -1,9 +1,8 @@
 // Tests `odradek compose` on projects whose client runs in a container. No image of Kafka exists here, so each must be replaced.
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { symlinkSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
+import { Child } from '../../../support/process/child.js';
 import { hostExecutable } from '../../../support/release.js';
 import { run, temporaryDirectory } from '../../../support/run.js';
 import { until } from '../../../support/until.js';
@@ -255,19 +254,17 @@ async function playOptions(composeVersion) {
     );
     await project.odradek('run --rm app node -e process.exit(7)', { exitCode: 7 });
     const { cwd, env } = project.optionsWith();
-    const child = spawn(process.execPath, project.argumentsOf('up'), {
+    const child = new Child(process.execPath, project.argumentsOf('up'), {
       cwd,
       env: { ...process.env, ...env },
       stdio: 'ignore',
     });
-    const exited = once(child, 'exit');
     const running = async () =>
       (await project.docker('ps --services --status running')).match(/\S+/g) ?? [];
     await until('the application to run', TIMEOUT_MS, async () =>
       (await running()).includes('app'),
     );
-    child.kill('SIGTERM');
-    await exited;
+    await child.stop();
     assert.deepEqual(await running(), []);
   });
 }

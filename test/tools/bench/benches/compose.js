@@ -1,10 +1,9 @@
 // Measures the first startup of a Compose stack with a broker, a schema registry, a set-up container and a UI. Apache
 // Kafka starts alone, on a formatted directory and without a container.
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePorts } from '../../../support/free-port.js';
+import { Child } from '../../../support/process/child.js';
 import { ENVIRONMENT, startBroker, usualLauncher } from '../broker.js';
 import { residentMegabytes } from '../machine.js';
 
@@ -69,16 +68,10 @@ async function measureStack(cwd) {
   writeFileSync(join(cwd, 'compose.yaml'), composeFile(await freePorts(3)));
   const startMs = performance.now();
   const args = [usualLauncher, 'start', '--compose', '--with-stdin', '--log-level', 'warn'];
-  const child = spawn(process.execPath, args, {
-    cwd,
-    env: ENVIRONMENT,
-    stdio: ['pipe', 'pipe', 'inherit'],
-  });
-  const exited = once(child, 'exit');
-  const [output] = await Promise.race([once(child.stdout, 'data'), exited]);
-  if (!String(output).includes('completed')) throw new Error(`the stack did not start: ${output}`);
+  const child = new Child(process.execPath, args, { cwd, env: ENVIRONMENT });
+  await child.printed(/completed/);
   const result = { readyMs: performance.now() - startMs, megabytes: residentMegabytes(child.pid) };
-  child.stdin.end();
-  await exited;
+  child.child.stdin.end();
+  await child.ended;
   return result;
 }

@@ -2,11 +2,12 @@
 // each test file adds to a run. It compares Odradek with Apache Kafka and kfake, each run in its
 // usual way: in the test's process or as a separate program. --full adds librdkafka's mock cluster, more clients, and
 // the times of an import and of a start.
-import { spawn, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
+import { Child } from '../../../support/process/child.js';
 import { classPath, ENVIRONMENT } from '../broker.js';
 import { root } from '../commits.js';
 import { driverPath, runClient } from '../load.js';
@@ -42,7 +43,7 @@ function runProgram(command, args) {
   const options = { cwd: root, env: ENVIRONMENT, encoding: 'utf8', timeout: 120_000 };
   const { status, stdout, stderr } = spawnSync(command, args, options);
   if (status === 0) return JSON.parse(stdout);
-  throw new Error(`${command} ${args.join(' ')} ended with ${status}\n${stderr}`);
+  throw new Error(`${command} ${args.join(' ')} ended with ${child.exitCode}\n${stderr}`);
 }
 
 function measureImport(report) {
@@ -114,21 +115,14 @@ export async function runFiles(bench, count, broker) {
   const env = { ...ENVIRONMENT, ...broker };
   const startMs = performance.now();
   const args = ['--test', '--test-concurrency=2', '--test-reporter=dot', ...files];
-  const child = spawn(process.execPath, args, { env, stdio: ['ignore', 'ignore', 'inherit'] });
-  let status = null;
-  const ended = new Promise((resolve) => {
-    child.once('close', (code) => {
-      status = code;
-      resolve();
-    });
-  });
+  const child = new Child(process.execPath, args, { env, stdio: ['ignore', 'ignore', 'inherit'] });
   let peakMegabytes = 0;
-  while (status === null) {
+  while (child.isRunning) {
     peakMegabytes = Math.max(peakMegabytes, treeMegabytes(child.pid));
-    await Promise.race([ended, sleep(SAMPLE_MS)]);
+    await Promise.race([child.ended, sleep(SAMPLE_MS)]);
   }
-  if (status !== 0)
-    throw new Error(`test files with ${JSON.stringify(broker)} ended with ${status}`);
+  if (child.exitCode !== 0)
+    throw new Error(`test files with ${JSON.stringify(broker)} ended with ${child.exitCode}`);
   return { seconds: (performance.now() - startMs) / 1000, peakMegabytes };
 }
 
