@@ -31,7 +31,13 @@ afterEach(({ task }) => {
 });
 
 async function odradek(...words: string[]): Promise<string> {
-  const env = { ...process.env, TMPDIR: temporary, TEMP: temporary };
+  // From version 22 on, Node keeps a cache in that directory, which no broker restores.
+  const env = {
+    ...process.env,
+    TMPDIR: temporary,
+    TEMP: temporary,
+    NODE_DISABLE_COMPILE_CACHE: '1',
+  };
   return (await promisify(execFile)(process.execPath, [ODRADEK, ...words], { cwd, env })).stdout;
 }
 
