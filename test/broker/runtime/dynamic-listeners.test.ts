@@ -1,7 +1,7 @@
 /** Listeners that are added and removed through `listeners`, on real sockets. */
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { type AddressInfo, createServer } from 'node:net';
+import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
@@ -195,9 +195,9 @@ it("refuses to add a broker's first TLS listener with an unusable key store", as
 });
 
 it('logs a port that is in use, and tries again at the next change', async () => {
-  const other = createServer();
-  await once(other.listen(0, '127.0.0.1'), 'listening');
-  const [{ port }, { apply }] = [other.address() as AddressInfo, await start()];
+  const [other, port] = [createServer(), await freePort()];
+  await once(other.listen(port, '127.0.0.1'), 'listening');
+  const { apply } = await start();
   await apply(adding(port), 'EADDRINUSE').finally(() => other.close());
   await apply({ 'log.retention.ms': '1000' }, 'Opened');
 });

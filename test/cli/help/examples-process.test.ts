@@ -9,6 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { EXAMPLES } from '../../../src/cli/help/examples.ts';
+import { freePort } from '../../support/free-port.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { buildProgram, killAll, Program } from '../program-process.ts';
 
@@ -50,7 +51,7 @@ const FILES = {
 
 /** The commands that prepare what an example refers to. */
 const BEFORE: { readonly [command: string]: string } = {
-  status: `address=$(odradek start --detach --port 0 --record run.odr | grep -o '127.0.0.1:[0-9]*')
+  status: `address=$(odradek start --detach --port ${await freePort()} --record run.odr | grep -o '127.0.0.1:[0-9]*')
     odradek produce orders hello -b "\${address:?}"`,
   mirror: 'odradek topics create audit-log -b "$PROD"',
   'topics delete': 'odradek topics create old-orders',

@@ -137,7 +137,7 @@ function refusesLink(line: string, link: string): Promise<void> {
 }
 
 async function detach(): Promise<void> {
-  const { code, output } = await odradek('start --detach --port 0');
+  const { code, output } = await odradek(`start --detach --port ${await freePort()}`);
   expect(code, output).toBe(0);
 }
 

@@ -12,7 +12,7 @@ import { freePort, freePorts } from '../../support/free-port.js';
 import { waitUntil } from '../../support/progress.ts';
 import { TcpClient } from '../../support/tcp-client.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
-import { buildProgram, killAll, Program, preloading } from '../program-process.ts';
+import { buildProgram, killAll, Program, preloading, reservingPorts } from '../program-process.ts';
 
 const pathOf = (relative: string) => fileURLToPath(new URL(relative, import.meta.url));
 const PATIENT = { timeout: 60_000 };
@@ -116,6 +116,7 @@ it('startup names the variables that it applied, and none of their values', asyn
 it('restart keeps the addresses, the variables and the data, and --fresh deletes the data only with consent', async () => {
   const first = await detach('--port 0 --admin-port 0 --console --schema-registry 0 --fresh', {
     KAFKA_NUM_PARTITIONS: '7',
+    ...(await reservingPorts()),
   });
   const { bootstrapServers, consoleUrl, schemaRegistryUrl } = first;
   const { stdout: status } = await odradek('status');
@@ -212,6 +213,7 @@ it("start --fresh replaces a broker's data with that of a cluster, which can be 
   await (await startBroker({ port: 0, dataDir: join(root, 'data') })).stop();
   const { stderr } = await detach(
     '--fresh --yes -d data --port 0 --brokers 2 --testing --tls --topic orders',
+    await reservingPorts(),
   );
   expect(stderr).toContain('deleted the data');
   // The first restart turns the free ports into fixed ones, which the second must not report as taken.

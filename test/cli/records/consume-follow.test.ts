@@ -10,6 +10,7 @@ import { startBroker } from '../../../src/index.ts';
 import { endTxn } from '../../../src/protocol/generated/end-txn.ts';
 import { txnOffsetCommit } from '../../../src/protocol/generated/txn-offset-commit.ts';
 import { startTestBroker, type TestBroker } from '../../../src/testing/index.ts';
+import { freePort } from '../../support/free-port.js';
 import { waitUntil } from '../../support/progress.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { runCommand } from '../run-command.ts';
@@ -67,8 +68,8 @@ for (const isKept of [true, false]) {
     it(`resumes after its broker restarts, ${isKept ? 'with' : 'without'} its data ${group}`, async () => {
       const directory = temporaryDirectory();
       const options = isKept ? { dataDir: directory } : {};
-      let own = await startBroker({ port: 0, ...options });
-      const { port } = own.listeners[0]!;
+      const port = await freePort();
+      let own = await startBroker({ port, ...options });
       const server = ['-b', own.bootstrapServers];
       const runThere = (...words: string[]): Promise<unknown> =>
         newProgram().parseAsync([...words, ...server], { from: 'user' });

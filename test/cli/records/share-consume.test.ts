@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { newProgram } from '../../../src/cli/program.ts';
 import { type Broker, startBroker } from '../../../src/index.ts';
+import { freePort } from '../../support/free-port.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { runCommand } from '../run-command.ts';
 
@@ -49,8 +50,8 @@ it('redelivers a released record, but not a rejected one', async () => {
 
 it('resumes after its broker restarts', async () => {
   const directory = temporaryDirectory();
-  let own = await startBroker({ port: 0, dataDir: directory });
-  const { port } = own.listeners[0]!;
+  const port = await freePort();
+  let own = await startBroker({ port, dataDir: directory });
   const runThere = (...words: string[]): Promise<unknown> =>
     newProgram().parseAsync([...words, '-b', own.bootstrapServers], { from: 'user' });
   const { stdout, stderr } = await runCommand([], [], async () => {
