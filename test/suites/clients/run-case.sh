@@ -9,14 +9,14 @@ check() {
   if bash "$0" --case "$@" >"$DIRECTORY/$name.log" 2>&1; then
     echo "ok $SUITE $name ($((SECONDS - started)) s)"
   else
-    echo "FAILED $SUITE $name: $(tail -1 "$DIRECTORY/$name.log")"
+    echo "FAILED $SUITE $name: $(tail -n 2 "$DIRECTORY/$name.log" | tr '\n' ' ')"
     tail -n 40 "$DIRECTORY/$name.log" "$DIRECTORY"/*.err 2>/dev/null || true
   fi
 }
 
 if [ "${1:-}" = --case ]; then
   shift
-  trap 'echo "failed: $BASH_COMMAND" >&2' ERR
+  trap 'echo "(exit codes ${PIPESTATUS[*]} in line $LINENO, called from ${BASH_LINENO[*]})" >&2' ERR
   set -E
   "$@"
   exit

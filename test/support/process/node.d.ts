@@ -13,6 +13,8 @@ export class Node {
     ports: Ports,
     settings?: { readonly configs?: object; readonly java?: Java },
   );
+  readonly id: number;
+  readonly isRunning: boolean;
   readonly port: number;
   readonly bootstrap: string;
   /** Writes the properties file, and passes `args` to the storage tool. */

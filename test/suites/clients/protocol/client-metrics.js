@@ -5,8 +5,10 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { freePort } from '../../../support/free-port.js';
 import { launcher } from '../../../support/process/odradek.js';
+import { Program } from '../../../support/process/program.js';
 import { startTarget } from '../../../support/process/target.js';
 import { expectEqual } from '../cluster/quorum.js';
+import { runCase } from '../run-case.js';
 
 const run = promisify(execFile);
 const RECORDS = 20;
@@ -20,9 +22,6 @@ for line in sys.stdin:
     producer.produce("metrics", line.strip())
     producer.flush(30)
 `;
-
-import { Program } from '../../../support/process/program.js';
-import { runCase } from '../run-case.js';
 
 class MetricsRun {
   constructor(context, python) {
@@ -77,7 +76,8 @@ class MetricsRun {
       const isTold = async () => (await this.find(name, client)) !== null;
       await producer.until(`${name} of ${client}`, isTold, WAIT_MS);
       producer.child.stdin.end();
-      expectEqual('its end', await producer.ended, 0);
+      const code = await producer.ended;
+      expectEqual(`its end after ${producer.tail()}`, code, 0);
       expectEqual('told after its end', await isTold(), true);
     } finally {
       await producer.kill();

@@ -11,6 +11,7 @@ import { Program } from '../../../support/process/program.js';
 import { checkSendfileUse, sendfileConfigs } from '../../../support/sendfile-use.js';
 import { until } from '../../../support/until.js';
 import { threeNodes } from '../cluster/three-nodes.js';
+import { tryCase } from '../run-case.js';
 
 const run = promisify(execFile);
 const ROUNDS = Number(process.env['SENDFILE_ROUNDS'] ?? 2);
@@ -148,19 +149,18 @@ function hasDeletedFiles(node) {
 export async function runSendfileSuite(context, python) {
   const configsOf = async () => ({ ...CONFIGS, ...sendfileConfigs(true, await freePort()) });
   const soak = new Soak(python, await threeNodes(context.directory, configsOf));
-  try {
+  const play = async () => {
     await soak.start();
     for (let round = 0; round < ROUNDS; round++) {
       await soak.deleteData();
       await soak.truncate();
     }
-    context.report(`ok ${context.suite} slow readers (${await soak.finish()})`);
-  } catch (error) {
+    return soak.finish();
+  };
+  await tryCase(context, 'slow readers', play, () => {
     console.log(soak.cluster.logTails());
     for (const { program } of soak.readers) console.log(program.said.slice(-10).join('\n'));
-    context.report(`FAILED ${context.suite} slow readers: ${error.message.replaceAll('\n', ' ')}`);
-  } finally {
-    for (const { program } of soak.readers) await program.kill();
-    await soak.cluster.killAll();
-  }
+  });
+  for (const { program } of soak.readers) await program.kill();
+  await soak.cluster.killAll();
 }

@@ -264,7 +264,7 @@ async function playOptions(composeVersion) {
     await until('the application to run', TIMEOUT_MS, async () =>
       (await running()).includes('app'),
     );
-    await child.stop();
+    assert.notEqual(await child.stop(), 'SIGKILL', 'the command did not exit after SIGTERM');
     assert.deepEqual(await running(), []);
   });
 }

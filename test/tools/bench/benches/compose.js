@@ -68,8 +68,10 @@ async function measureStack(cwd) {
   writeFileSync(join(cwd, 'compose.yaml'), composeFile(await freePorts(3)));
   const startMs = performance.now();
   const args = [usualLauncher, 'start', '--compose', '--with-stdin', '--log-level', 'warn'];
-  const child = new Child(process.execPath, args, { cwd, env: ENVIRONMENT });
-  await child.printed(/completed/);
+  const stdio = ['pipe', 'pipe', 'inherit'];
+  const child = new Child(process.execPath, args, { cwd, env: ENVIRONMENT, stdio });
+  const [output] = await child.printed(/.+/s);
+  if (!output.includes('completed')) throw new Error(`the stack did not start: ${output}`);
   const result = { readyMs: performance.now() - startMs, megabytes: residentMegabytes(child.pid) };
   child.child.stdin.end();
   await child.ended;

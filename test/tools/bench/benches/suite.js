@@ -43,7 +43,7 @@ function runProgram(command, args) {
   const options = { cwd: root, env: ENVIRONMENT, encoding: 'utf8', timeout: 120_000 };
   const { status, stdout, stderr } = spawnSync(command, args, options);
   if (status === 0) return JSON.parse(stdout);
-  throw new Error(`${command} ${args.join(' ')} ended with ${child.exitCode}\n${stderr}`);
+  throw new Error(`${command} ${args.join(' ')} ended with ${status}\n${stderr}`);
 }
 
 function measureImport(report) {
