@@ -25,6 +25,12 @@ const CALLS = {
   'confluent-producer': null,
 };
 
+/**
+ * kafka-go ignores the error of FindCoordinator, and sends OffsetFetch to any broker. The call therefore succeeds, also with
+ * Kafka's responses, if a busy machine delays that request until the offsets topic exists.
+ */
+const ATTEMPTS_BY_CALL = { 'kafka-go-offsets': 10 };
+
 /** `readers` are the programs of ready.js, whose members start at the end of the log. */
 export async function runHintsSuite(context, readers) {
   for (const [call, name] of Object.entries(CALLS))
@@ -47,9 +53,16 @@ async function checkCall(call, name) {
     return;
   }
   assert.ok(output.includes(`used ${name}`), output);
-  await runCall(call, KAFKAS_RESPONSES, 1);
+  await expectFailure(call, ATTEMPTS_BY_CALL[call] ?? 1);
   const topicOption = /--topic \w+/.exec(output)?.[0].split(' ');
   if (topicOption !== undefined) await runCall(call, [...KAFKAS_RESPONSES, ...topicOption], 0);
+}
+
+function expectFailure(call, attempts) {
+  return runCall(call, KAFKAS_RESPONSES, 1).catch((error) => {
+    if (attempts === 1 || !error.message.includes(': ended with 0\n')) throw error;
+    return expectFailure(call, attempts - 1);
+  });
 }
 
 /** Each group has one topic with its own name, and a record from before its members start. */
