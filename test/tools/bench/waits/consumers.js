@@ -13,7 +13,8 @@ import { root } from '../commits.js';
 import { driverPath } from '../load.js';
 
 const here = import.meta.dirname;
-const TIMEOUT_MS = 30_000;
+/** A test that takes longer counts as unfinished. `idle` measures nothing, and its timeout only catches hangs. */
+const TIMEOUT_MS_BY_ACTION = { test: 30_000, idle: 120_000 };
 
 function pythonPath() {
   const script = join(root, 'test/suites/clients/prepare.sh');
@@ -86,7 +87,7 @@ export class Consumers {
       .stdin.write(`${action} ${library} ${this.address} ${topic} ${clientId}\n`);
     return new Promise((resolve) => {
       this.resolveByTopic.set(topic, resolve);
-      setTimeout(resolve, TIMEOUT_MS).unref();
+      setTimeout(resolve, TIMEOUT_MS_BY_ACTION[action]).unref();
     });
   }
 
