@@ -18,7 +18,7 @@ beforeAll(async () => {
 afterAll(() => broker?.stop());
 
 function names(): Promise<string[]> {
-  return ui.page.locator('tbody td:first-child').allTextContents();
+  return ui.page.locator('tbody td:first-child a').allTextContents();
 }
 
 async function expectFirst(...expected: string[]): Promise<void> {
