@@ -26,8 +26,8 @@ const CALLS = {
 };
 
 /**
- * kafka-go ignores the error of FindCoordinator, and sends OffsetFetch to any broker. The call therefore succeeds, also with
- * Kafka's responses, if a busy machine delays that request until the offsets topic exists.
+ * The number of strict runs of which one must fail. kafka-go ignores the error of FindCoordinator, and sends OffsetFetch to any
+ * broker. Its call therefore succeeds even in strict mode if a busy machine delays that request until the offsets topic exists.
  */
 const ATTEMPTS_BY_CALL = { 'kafka-go-offsets': 10 };
 

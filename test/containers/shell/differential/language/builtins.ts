@@ -121,7 +121,7 @@ function redirection(random: Random, descriptors: boolean): string {
     () => `${random.pick(['>', '>', '>>', '2>', '2>>', '&>', '&>>', '>|', '3>', '>&'])}${file()}`,
     () => random.pick(['2>&1', '>&2', '1>&2', '>/dev/null', '2>/dev/null', '3>&1', '>&3', '2>&3']),
     () =>
-      // The pipe gets one write. With two, what `sed 1q` leaves for the next reader would depend on timing.
+      // Only one of the two commands writes. With two writes, what `sed 1q` leaves for the next reader would depend on timing.
       random.pick(['<in', '<in', '</dev/null', '<<< here', '< <(n=2; seq $n)', '4<in', '<&4']),
   );
   return descriptors || !/[34]/.test(text) ? text : '';
