@@ -69,7 +69,7 @@ export function sendHttpRequest(
         });
       });
     });
-    asked.on('error', reject);
+    asked.on('error', (error) => reject(withAdvice(error)));
     const fail = (message: string): void => {
       const error = new Error(message);
       reject(error);
@@ -96,4 +96,11 @@ export function sendHttpRequest(
     });
     asked.end(body ?? undefined);
   });
+}
+
+/** OpenSSL also reports a certificate as self-signed if it has the subject of its CA. */
+function withAdvice(error: NodeJS.ErrnoException): Error {
+  if (error.code === 'DEPTH_ZERO_SELF_SIGNED_CERT')
+    error.message += " (if a CA has signed it, it needs a subject that differs from the CA's)";
+  return error;
 }

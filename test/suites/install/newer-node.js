@@ -9,6 +9,7 @@ const FILES = [
   'protocol/compression',
   'base/decompress-into',
   'broker/runtime/net/direct-receive',
+  'broker/runtime/tls/same-subject',
   'broker/runtime/tls/tls-listener',
 ];
 const VITEST = [

@@ -9,6 +9,7 @@ import type { Socket } from 'node:net';
 import { createServer, type Server, type TLSSocket } from 'node:tls';
 import { setImmediate } from '../../../platform/real-time.ts';
 import { subjectOf } from '../../../platform/tls/distinguished-name.ts';
+import { LOOKS_SELF_SIGNED, SameSubjectVerifier } from '../../../platform/tls/same-subject.ts';
 import { type TlsOptions, withTrustAnchors } from '../../../platform/tls/tls-options.ts';
 import type { ClientAuth } from '../../../protocol/config/tls-config.ts';
 
@@ -34,6 +35,7 @@ export class Handshakes {
   private readonly server: Server;
   readonly clientAuth: ClientAuth;
   private readonly waiting: Map<string, Waiting> = new Map();
+  private sameSubject: SameSubjectVerifier;
 
   constructor(
     { context }: TlsOptions,
@@ -41,6 +43,7 @@ export class Handshakes {
     timeoutMs: number = HANDSHAKE_TIMEOUT_MS,
   ) {
     this.clientAuth = clientAuth;
+    this.sameSubject = new SameSubjectVerifier(context);
     this.server = createServer({
       ...withTrustAnchors(context),
       requestCert: clientAuth !== 'none',
@@ -61,6 +64,7 @@ export class Handshakes {
   renew({ context }: TlsOptions): void {
     this.server.setSecureContext(withTrustAnchors(context));
     forwardPartialTrust(this.server, context);
+    this.sameSubject = new SameSubjectVerifier(context);
   }
 
   get count(): number {
@@ -115,12 +119,22 @@ export class Handshakes {
     }
     const raw = this.clientAuth === 'none' ? undefined : socket.getPeerCertificate().raw;
     const mustBeTrusted = raw !== undefined || this.clientAuth === 'required';
-    if (mustBeTrusted && !socket.authorized) {
-      waiting.onFailed(`TLS handshake: ${socket.authorizationError}`);
+    const problem = mustBeTrusted ? this.trustProblemOf(socket, raw) : null;
+    if (problem !== null) {
+      waiting.onFailed(`TLS handshake: ${problem}`);
       closeWithAlert(socket);
       return;
     }
     waiting.onDone({ socket, subject: raw === undefined ? null : subjectOf(raw) });
+  }
+
+  /** Returns why the client's certificate is not trusted, or null if it is. */
+  private trustProblemOf(socket: TLSSocket, certificate: Buffer | undefined): string | null {
+    if (socket.authorized) return null;
+    const code = String(socket.authorizationError);
+    if (code !== LOOKS_SELF_SIGNED || certificate === undefined) return code;
+    const verdict = this.sameSubject.verify(certificate, 'client');
+    return verdict.isTrusted ? null : (verdict.problem ?? code);
   }
 
   private fail(socket: TLSSocket, reason: string): void {
@@ -146,8 +160,8 @@ function forwardPartialTrust(
 }
 
 /**
- * Stops Node from closing a socket with an untrusted client certificate, so that `closeWithAlert` can send an alert. It
- * uses a private API; without that API, the client sees a plain disconnect.
+ * Stops Node from closing a socket whose client certificate OpenSSL does not trust, so that `finish` can judge it and send
+ * an alert. It uses a private API; without that API, the client sees a plain disconnect.
  */
 function keepOpen(socket: TLSSocket): void {
   if ('_rejectUnauthorized' in socket) socket._rejectUnauthorized = false;
