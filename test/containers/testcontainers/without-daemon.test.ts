@@ -1,10 +1,10 @@
-import { spawnSync } from 'node:child_process';
 import { existsSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { buildProgram, killAll } from '../../cli/program-process.ts';
 import { accepts } from '../../support/accepts.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
+import { readRecorded } from '../shell/differential/recorded.ts';
 import { DECLARED_IMAGE, DockerRun, IMAGE } from './docker-client.ts';
 
 const directory = temporaryDirectory();
@@ -175,38 +175,12 @@ describe('exec', () => {
     expect(await run.exec(shared, script)).toEqual({ code: 0, output: '1 b' });
   });
 
-  // The reference is a current Bash with GNU's tools, as in the images. macOS has Bash 3.2 and BSD's tools.
-  it
-    .runIf(process.platform === 'linux')
-    .each([
-      `A="x  y"; echo $A "$A" '$A' a$A"" \${B:-z} "" \\$A`,
-      'for t in a "b c"; do echo "$t"; done | grep -c "b c\\|a"',
-      'false && echo a || echo b; ! true; echo $?',
-      'set -e; if false; then echo a; elif true; then echo b; fi; false && true; false; echo c',
-      '(exit 3); echo $?; A=$(false) || echo failed; exit 4; echo late',
-      'A=1; sh -c \'echo "[$A]"\'; export A; B=2 sh -c \'echo $A$B "$@"\' name x',
-      'echo one > f; echo two >> f; cat f | wc -l; [ -s f ] && grep -vx one < f',
-      'A=v; cat <<EOF\n$A\nEOF\ncat <<"EOF"\n$A\nEOF',
-      "echo 'a b' | cut -d' ' -f2; echo ' a  b' | awk '{print $2}'; printf '%s-' 1 2",
-      'set -o pipefail; false | true; echo $?; until [ "$A" = xx ]; do A=x$A; done; echo $A',
-      'touch b.x a.x .c.x; for f in *.x none*; do echo $f; done; mkdir d; [ -e d ]',
-      'for i in 1 2 3; do [ $i = 1 ] && continue; echo $i; break; done; echo a | { cat; cat; }',
-      'cat <<EOF\n\\$A \\\\ \\"\nEOF\nfalse; true & echo $?',
-      'mkdir -p e/g; cd e && echo a > h; (cd g; cat ../h); sh -c "cat h"; echo h*; cd ..; cat e/h',
-      'printf "#!/bin/sh -e\\nfalse\\necho late" > s; chmod +x s; ./s; echo $?; sh s',
-      "A=1; A=2 B=$A sh -c 'echo $B'; echo $A",
-      'true >> made; [ -f made ]',
-      'break; echo a; for i in 1 2; do (break); echo $i; done; continue; echo b',
-      'while true; do ( true && (false || true) ) && exit 0 || sleep 0.1; done',
-    ])('a script gives the same result as in bash: %s', async (script) => {
-    const env = { PATH: process.env['PATH'] };
-    const bash = spawnSync('bash', ['--norc', '-c', script], {
-      cwd: directory,
-      env,
-      encoding: 'utf8',
-    });
-    expect(await run.exec(shared, script)).toEqual({ code: bash.status, output: bash.stdout });
-  });
+  it.each(readRecorded('exec'))(
+    'a script gives the same result as in bash: $script',
+    async ({ script, real }) => {
+      expect(await run.exec(shared, script)).toEqual({ code: real.status, output: real.stdout });
+    },
+  );
 
   it.each([
     ['cat FILE', 1, 'No such file'],

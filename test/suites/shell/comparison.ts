@@ -53,7 +53,9 @@ export class Comparison {
   ): Promise<void> {
     const { firstSeed, record, report } = this.options;
     const length = record ? RECORDED_COUNT : Math.ceil(count);
-    const scripts = Array.from({ length }, (_, at) => generate(new Random(firstSeed + at)));
+    const scripts = generate
+      ? Array.from({ length }, (_, at) => generate(new Random(firstSeed + at)))
+      : [];
     const results = await this.compare([...examples, ...scripts]);
     const recorded: Recorded[] = [];
     for (const [at, result] of results.entries()) {
@@ -69,10 +71,11 @@ export class Comparison {
       else if (totals.failed++ < SHOWN_FAILURES_MAX)
         show(seed === null ? `an example of ${name}` : `${name}, seed ${seed}`, result);
     }
+    if (record) writeRecorded(name, recorded);
+    if (generate === undefined) return;
     const generated = results.slice(examples.length);
     console.log(`${name}, from seed ${firstSeed}: ${summaryOf(generated, 'verdict')}`);
     if (this.baseline) console.log(`${name}, in the baseline: ${summaryOf(generated, 'before')}`);
-    if (record) writeRecorded(name, recorded);
   }
 
   async runScript(script: string, totals: Totals): Promise<void> {

@@ -1,6 +1,7 @@
 // Runs generated scripts in the interpreter and in the real Bash, with GNU's tools and jq, and compares the output, the
 // exit code and the files. Each script must be identical or refused. There is one case for each generator.
 // A generated pattern on which GNU's grep runs out of CPU time is printed, and fails only under `--record`.
+// reference-programs.js says which versions of the real programs count.
 //
 //   --count N        the number of scripts, shared among the selected cases (default: 1,000, or 20,000 with --all)
 //   --seed N         the seed of each generator's first script (default: 1, or a fresh one with --all)
@@ -10,8 +11,8 @@
 //   --record         rewrite the answers that `npm test` compares with
 import '../../support/typescript.js';
 import { randomInt } from 'node:crypto';
-import { findProgram, installDebianPackages } from '../../support/run.js';
 import { parseOptions, runSuite, selectByPattern } from '../../support/suite.js';
+import { installReferencePrograms } from './reference-programs.js';
 
 const { GENERATORS } = await import('../../containers/shell/differential/generators.ts');
 const { Comparison } = await import('./comparison.ts');
@@ -28,17 +29,18 @@ const comparison = new Comparison({
 const count = Number(options.count ?? (options.all ? 20_000 : 1000));
 const generated = Object.entries(GENERATORS).map(([name, generator]) => ({
   name,
-  run: (totals) => comparison.runGenerator(name, generator, count / cases.length, totals),
+  run: (totals) => comparison.runGenerator(name, generator, count / generatingCount, totals),
 }));
 const cases =
   options.script === undefined
     ? selectByPattern(generated, options)
     : [{ name: 'script', run: (totals) => comparison.runScript(options.script, totals) }];
+const generatingCount = cases.filter(({ name }) => GENERATORS[name]?.generate).length;
 
 await runSuite(
   {
     cases,
-    prepare: async () => findProgram('jq') ?? installDebianPackages('jq'),
+    prepare: installReferencePrograms,
     tearDown: () => comparison.close(),
   },
   options,

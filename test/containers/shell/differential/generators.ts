@@ -5,6 +5,7 @@
 import { BUILTINS, FILES, REDIRECTIONS, VARIABLES } from './language/builtins.ts';
 import { CONTROL } from './language/control.ts';
 import { ARITHMETIC, CONDITIONS } from './language/expressions.ts';
+import { EXEC, SCRIPTS } from './language/fixed-scripts.ts';
 import { GLOBS, WORDS } from './language/words.ts';
 import type { Generator } from './random.ts';
 import { FILTERS } from './text/filters.ts';
@@ -27,4 +28,6 @@ export const GENERATORS: Readonly<Record<string, Generator>> = {
   jq: JQ,
   filters: FILTERS,
   'bash-match': BASH_MATCH,
+  scripts: SCRIPTS,
+  exec: EXEC,
 };

@@ -20,9 +20,9 @@ export class Random extends Prng {
 export type Generator = {
   /**
    * Returns a script that ends by itself. It starts in an empty directory, whose absolute path is `$PWD`, and must
-   * write nowhere else. Its standard error is not compared.
+   * write nowhere else. Its standard error is not compared. Without this function, only the examples run.
    */
-  readonly generate: (random: Random) => string;
+  readonly generate?: (random: Random) => string;
   /** Scripts that must give the real result. Unlike a generated script, none may be refused. */
   readonly examples: readonly string[];
 };
