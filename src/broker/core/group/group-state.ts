@@ -259,8 +259,10 @@ export type ClassicGroup = {
   protocolType: string | null;
   protocolName: string | null;
   leaderId: string | null;
+  /** True from the loss of a leader until its successor is elected. `leaderId` then names the oldest member. */
+  isLeaderProvisional: boolean;
   currentStateTimestampMs: number;
-  /** The members in the order in which they joined. The first one becomes the leader when the leader leaves. */
+  /** The members in the order in which they joined. */
   readonly memberById: Map<string, ClassicMember>;
   readonly memberIdByInstance: Map<string, string>;
   readonly pendingMemberById: Map<string, PendingMember>;

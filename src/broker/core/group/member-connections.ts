@@ -19,6 +19,7 @@ type TrackedMember = {
 
 const PRUNE_COUNT_MIN = 64;
 const NONE: ReadonlyMap<string, number> = new Map();
+const NO_IDS: ReadonlySet<number> = new Set();
 
 export class MemberConnections {
   private readonly byGroup: Map<string, Map<string, TrackedMember>> = new Map();
@@ -35,6 +36,11 @@ export class MemberConnections {
 
   has(connectionId: number): boolean {
     return this.byConnection.has(connectionId) || this.byFetchConnection.has(connectionId);
+  }
+
+  /** Returns the open connections on which a member has sent requests. */
+  connectionIdsOf(groupId: string, memberId: string): ReadonlySet<number> {
+    return this.byGroup.get(groupId)?.get(memberId)?.connectionIds ?? NO_IDS;
   }
 
   /** Returns when each disconnected member closed its last connection. Some may have left the group since. */

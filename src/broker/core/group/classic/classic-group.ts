@@ -16,6 +16,7 @@ import type {
   ClassicGroupState,
   ClassicMember,
 } from '../group-state.ts';
+import type { MemberConnections } from '../member-connections.ts';
 import { readSubscribedTopics } from '../subscription.ts';
 
 export const CONSUMER_PROTOCOL_TYPE = 'consumer';
@@ -37,6 +38,7 @@ export function newClassicGroup(groupId: string, currentStateTimestampMs: number
     protocolType: null,
     protocolName: null,
     leaderId: null,
+    isLeaderProvisional: false,
     currentStateTimestampMs,
     memberById: new Map(),
     memberIdByInstance: new Map(),
@@ -79,11 +81,8 @@ export function classicGroupFromMetadata(groupId: string, metadata: GroupMetadat
     loaded.assignment = member.assignment;
     addMember(group, loaded);
   }
-  // A correct coordinator never writes a leader that is not a member. If the record has one, the first member becomes
-  // the leader.
-  if (group.leaderId === null || !group.memberById.has(group.leaderId)) {
-    group.leaderId = firstMemberId(group);
-  }
+  // A correct coordinator never writes a leader that is not a member. If the record has one, it is replaced.
+  if (group.leaderId === null || !group.memberById.has(group.leaderId)) replaceLeader(group);
   group.subscribedTopics = computeSubscribedTopics(group);
   return group;
 }
@@ -141,7 +140,7 @@ export function removeMember(group: ClassicGroup, member: ClassicMember): void {
   group.memberById.delete(memberId);
   countProtocols(group, member.protocols, -1);
   if (groupInstanceId !== null) group.memberIdByInstance.delete(groupInstanceId);
-  if (group.leaderId === memberId) group.leaderId = firstMemberId(group);
+  if (group.leaderId === memberId) replaceLeader(group);
   group.pendingSyncMemberIds.delete(memberId);
 }
 
@@ -173,6 +172,7 @@ export function replaceStaticMember(
   connectionId: number,
 ): ClassicMember {
   const wasLeader = group.leaderId === oldMember.memberId;
+  const { isLeaderProvisional } = group;
   const { groupInstanceId } = oldMember;
   assert(groupInstanceId !== null);
   removeMember(group, oldMember);
@@ -183,6 +183,7 @@ export function replaceStaticMember(
   member.assignment = oldMember.assignment;
   addMember(group, member);
   if (wasLeader) group.leaderId = newMemberId;
+  group.isLeaderProvisional = isLeaderProvisional;
   return member;
 }
 
@@ -266,19 +267,33 @@ export function startNextGeneration(group: ClassicGroup, wallMs: number): void {
 }
 
 /**
- * Makes a member with a pending JoinGroup the group leader, unless the current leader has a pending JoinGroup itself.
+ * Makes a member with a pending JoinGroup the group leader, unless the previous leader has a pending JoinGroup itself.
  * Returns false if no member has rejoined.
  */
-export function electJoinedLeader(group: ClassicGroup): boolean {
+export function electJoinedLeader(group: ClassicGroup, connections: MemberConnections): boolean {
   if (group.leaderId === null) return false;
-  if (group.memberById.get(group.leaderId)!.awaitedJoin !== null) return true;
-  for (const member of group.memberById.values()) {
-    if (member.awaitedJoin !== null) {
-      group.leaderId = member.memberId;
-      return true;
-    }
-  }
-  return false;
+  const hasJoined = ({ awaitedJoin }: ClassicMember): boolean => awaitedJoin !== null;
+  if (!group.isLeaderProvisional && hasJoined(group.memberById.get(group.leaderId)!)) return true;
+  return electLeader(group, [...group.memberById.values()].filter(hasJoined), connections);
+}
+
+/**
+ * Makes the oldest connected candidate the leader, or else the oldest one. A disconnected leader sends no assignment, so
+ * the others would wait for its session timeout. Apache Kafka takes any member, by the order of a hash map. Returns false
+ * if there is no candidate.
+ */
+export function electLeader(
+  group: ClassicGroup,
+  candidates: readonly ClassicMember[],
+  connections: MemberConnections,
+): boolean {
+  const isConnected = ({ memberId }: ClassicMember): boolean =>
+    connections.connectionIdsOf(group.groupId, memberId).size > 0;
+  const leader = candidates.find(isConnected) ?? candidates[0];
+  if (leader === undefined) return false;
+  group.leaderId = leader.memberId;
+  group.isLeaderProvisional = false;
+  return true;
 }
 
 export function memberMetadata(member: ClassicMember, protocolName: string | null): Buffer {
@@ -351,9 +366,11 @@ export function groupMetadata(
   };
 }
 
-function firstMemberId(group: ClassicGroup): string | null {
-  for (const memberId of group.memberById.keys()) return memberId;
-  return null;
+/** Lets the oldest member stand in for a lost leader. The end of the next join phase elects the successor. */
+function replaceLeader(group: ClassicGroup): void {
+  const [oldestId = null] = group.memberById.keys();
+  group.leaderId = oldestId;
+  group.isLeaderProvisional = oldestId !== null;
 }
 
 /** Adjusts the member count of each protocol. A duplicate name counts once, so no count exceeds the group size. */

@@ -93,7 +93,7 @@ function completeJoinPhase(d: Decision, group: ClassicGroup): void {
       dropMember(d, group, member, ErrorCode.UNKNOWN_MEMBER_ID);
     }
   }
-  if (!electJoinedLeader(group) && group.memberById.size > 0) {
+  if (!electJoinedLeader(group, d.soft.connections) && group.memberById.size > 0) {
     // Only static members remain and none has rejoined: wait until one rejoins or their sessions expire. The minimum
     // delay prevents an endless loop when a client has set a rebalance timeout of 0.
     const timeoutMs = Math.max(groupRebalanceTimeoutMs(group), RETRY_MS_MIN);

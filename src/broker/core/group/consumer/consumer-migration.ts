@@ -12,6 +12,7 @@ import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import {
   addMember,
   computeSubscribedTopics,
+  electLeader,
   groupMetadata,
   memberMetadata,
   newClassicGroup,
@@ -274,6 +275,7 @@ export function convertToClassic(
     });
     addMember(classic, classicMember);
   }
+  electLeader(classic, [...classic.memberById.values()], d.soft.connections);
   classic.protocolName = selectProtocol(classic);
   for (const [member, target] of members) {
     const classicMember = classic.memberById.get(member.memberId)!;
