@@ -221,24 +221,39 @@ it.each<[string, (disk: Disk) => void]>([
   },
 );
 
-it("a deleted topic's checkpoint is no sign that its successor has lost records", () => {
-  const cluster = new SimCluster().start();
-  fill(cluster, [1], VALUES);
-  cluster.runFor(HIGH_WATERMARK_CHECKPOINT_MS);
-  const { sim } = cluster.node(1);
-  requestNode(cluster, 2, 'DeleteTopics', 5, { topicNames: ['t'], timeoutMs: 5000 });
-  cluster.runUntil(() => !sim.disk.exists('/data/t-0'), 'the deletion');
-  cluster.kill(1);
-  expect(String(sim.disk.readFile('/data/replication-offset-checkpoint'))).toContain('t 0 3');
-  const topics = [
-    { name: 't', numPartitions: -1, replicationFactor: -1, assignments: [{ brokerIds: [1] }] },
-  ];
-  requestNode(cluster, 2, 'CreateTopics', 7, { topics, timeoutMs: 30_000 });
-  cluster.restart(1);
-  cluster.runUntil(() => sim.broker.partitions.find('t', 0)?.leaderId === 1, 'the new topic');
-  cluster.runFor(100);
-  expect(causesOf(sim)).toEqual([]);
-});
+it.each(['unchanged', 'rewritten'])(
+  "a deleted topic's checkpoint is no sign that its successor has lost records, with the topic ids %s",
+  (topicIds) => {
+    const cluster = new SimCluster().start();
+    fill(cluster, [1], VALUES);
+    cluster.runFor(HIGH_WATERMARK_CHECKPOINT_MS);
+    const { sim } = cluster.node(1);
+    // The first write to a new partition after a startup rewrites `topic-id-checkpoint`.
+    if (topicIds === 'rewritten') {
+      cluster.kill(1);
+      cluster.restart(1);
+      cluster.runUntil(() => sim.broker.partitions.find('t', 0)?.leaderId === 1, 'the restart');
+    }
+    requestNode(cluster, 2, 'DeleteTopics', 5, { topicNames: ['t'], timeoutMs: 5000 });
+    cluster.runUntil(() => !sim.disk.exists('/data/t-0'), 'the deletion');
+    createSimClusterTopic(cluster, 1, 'other', { replicas: [[1]] });
+    cluster.runUntil(
+      () => sim.broker.partitions.find('other', 0)?.leaderId === 1,
+      'the other topic',
+    );
+    requestNode(cluster, 1, 'Produce', PRODUCE_BY_NAME, produceRequest('other', 0, batchOf(['a'])));
+    cluster.kill(1);
+    expect(String(sim.disk.readFile('/data/replication-offset-checkpoint'))).toContain('t 0 3');
+    const topics = [
+      { name: 't', numPartitions: -1, replicationFactor: -1, assignments: [{ brokerIds: [1] }] },
+    ];
+    requestNode(cluster, 2, 'CreateTopics', 7, { topics, timeoutMs: 30_000 });
+    cluster.restart(1);
+    cluster.runUntil(() => sim.broker.partitions.find('t', 0)?.leaderId === 1, 'the new topic');
+    cluster.runFor(100);
+    expect(causesOf(sim)).toEqual([]);
+  },
+);
 
 it('a second crash does not report the new end of a short log as another loss', () => {
   const sim = soleReplica();

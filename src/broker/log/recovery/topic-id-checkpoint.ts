@@ -59,9 +59,23 @@ export class TopicIdCheckpoint {
       // The previous process may have renamed a deleted topic's directory without an fsync. A power loss must not restore
       // it under a name that the file gives to a new topic.
       if (linesLeft === undefined) disk.flushDirectorySync(directory.path);
-      disk.writeFileAtomic(path, formatTopicIds(all), true);
+      const content = Buffer.concat([this.staleLines(directory), formatTopicIds(all)]);
+      disk.writeFileAtomic(path, content, true);
       this.linesLeft.set(directory, all.length + SPARE_LINES);
     });
+  }
+
+  /**
+   * Returns the lines of removed logs that an offset checkpoint may still name. After a crash, only such a line shows
+   * that those offsets do not belong to a new topic of the same name, which would seem to have lost its records.
+   */
+  private staleLines(directory: LogDirectory): Buffer {
+    const { disk, staleNames } = this.store;
+    const stored = staleNames.size === 0 ? [] : [...readTopicIds(disk, directory.path)];
+    const lines = stored
+      .filter(([name]) => staleNames.has(name.toLowerCase()))
+      .map(([name, topicId]) => `${name.replace(/-(?=\d+$)/, ' ')} ${topicId}\n`);
+    return Buffer.from(lines.join(''));
   }
 }
 
