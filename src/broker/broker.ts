@@ -88,6 +88,8 @@ export class Broker extends Parts implements TransportEvents {
    * flight still get responses.
    */
   beginStop(): void {
+    // The next tick unloads the groups, whose members the instance that replaces this one must know.
+    this.earlyFetches?.retainMembers(Infinity);
     this.isStopping = true;
   }
 

@@ -57,7 +57,7 @@ export function takeClients(to: Parts, clients: readonly HandoverClient[]): void
     }
     const goesOn = authenticator.newSession(listenerName, session);
     const taken = connections.open(requester, isController, goesOn, to.nowMs);
-    Object.assign(taken.requester, requester);
+    taken.requester = requester;
     for (const frame of frames) connections.onFrame(connectionId, frame);
     if (isSilent) connections.silence(taken);
     if (isPaused && !taken.isPaused) transport.resume(connectionId);

@@ -7,6 +7,7 @@ import type { SnapshotPeriod } from '../base/data-age.ts';
 import { isInternalTopic } from '../base/internal-topics.ts';
 import type { AnnouncedServices } from '../protocol/describe-diagnostics.ts';
 import { type CreateTopicsRequest, createTopics } from '../protocol/generated/create-topics.ts';
+import type { KnownConsumers } from './coordinators/groups/early-fetches.ts';
 import type { StateSeenByClients } from './core/controller/bump-after-restore.ts';
 import type { GroupEvent } from './core/group/group-command.ts';
 import { NO_TICKET } from './node/response-queue.ts';
@@ -39,9 +40,13 @@ export type Intervention =
       readonly key: string;
     }
   | { readonly kind: 'takeRequests'; readonly takesRequests: boolean }
+  /** Passes on what the replaced broker instance knew about its consumers, so that they keep their early Fetch responses. */
+  | { readonly kind: 'inheritConsumers'; readonly consumers: KnownConsumers }
   /** Raises leader epochs and the next producer id above the values that clients saw before a snapshot was restored. */
   | { readonly kind: 'goAbove'; readonly remembered: StateSeenByClients }
   | { readonly kind: 'forgetProducers' }
+  /** Creates `__consumer_offsets` if it is missing. */
+  | { readonly kind: 'createOffsetsTopic' }
   /**
    * Sets the time intervals that the data spent in a test snapshot. They are subtracted from the age of records and
    * committed offsets, so that retention does not expire data while it is in a snapshot.
@@ -103,11 +108,17 @@ export function intervene(broker: Parts, intervention: Intervention): void {
     case 'takeRequests':
       broker.takesRequests = intervention.takesRequests;
       return;
+    case 'inheritConsumers':
+      broker.earlyFetches?.inherit(intervention.consumers);
+      return;
     case 'goAbove':
       controller.bumpAfterRestore(intervention.remembered);
       return;
     case 'forgetProducers':
       forgetProducers(broker);
+      return;
+    case 'createOffsetsTopic':
+      groups.topic.createIfMissing();
       return;
     case 'standStill':
       logs.setSnapshotPeriods(intervention.standstills);
@@ -154,7 +165,12 @@ function createOwnTopics({ channel, tickets }: Parts, request: CreateTopicsReque
   channel.send(ticket, createTopics, request, request.timeoutMs);
 }
 
-function expireSessions({ budget, groups }: Parts, atMs: number, wallMs: number): void {
+function expireSessions(
+  { budget, earlyFetches, groups }: Parts,
+  atMs: number,
+  wallMs: number,
+): void {
+  earlyFetches?.retainMembers(atMs);
   // Limit the rounds: the deadline of a response that waits for a commit stays due until the next tick.
   for (let round = 0; round < ROUNDS_MAX && groups.nextDeadlineMs(atMs) <= atMs; round++) {
     budget.beginTick();

@@ -33,13 +33,13 @@ let billing: Awaited<ReturnType<typeof startBilling>>;
 beforeAll(async () => {
   empty = await kafka.snapshot();
   billing = await startBilling(kafka.bootstrapServers);
-  await kafka.group('billing').ready({ members: 1, timeoutMs: 30_000 });
-}, 30_000);
+  await kafka.group('billing').ready({ members: 1 });
+});
 
 afterEach(async () => {
   await kafka.restore(empty);
   // Wait for the rebalance. Until then the service keeps its old position and could bill twice.
-  await kafka.group('billing').ready({ members: 1, timeoutMs: 30_000 });
+  await kafka.group('billing').ready({ members: 1 });
 });
 
 afterAll(async () => {
@@ -49,12 +49,12 @@ afterAll(async () => {
 });
 
 test('an order is billed', async () => {
-  const [bill] = await kafka.records('bills', { count: 1, timeoutMs: 30_000 });
+  const [bill] = await kafka.records('bills', { count: 1 });
   expect(bill).toMatchObject({ key: '1', value: { due: 3 } });
-}, 30_000);
+});
 
 test('a second order is billed after the snapshot is restored', async () => {
   await kafka.produce('orders', { key: '2', value: { total: 4 } });
-  const bills = await kafka.records('bills', { count: 2, timeoutMs: 30_000 });
+  const bills = await kafka.records('bills', { count: 2 });
   expect(bills.map(({ key }) => key).sort()).toEqual(['1', '2']);
-}, 30_000);
+});

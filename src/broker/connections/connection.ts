@@ -36,7 +36,8 @@ export type ReplySlot = {
 };
 
 export class Connection {
-  readonly requester: Requester;
+  /** Observers identify a connection by this object, so a handover passes it on to the next broker instance. */
+  requester: Requester;
   /** The SASL state of the connection. Null if the listener does not use SASL. */
   readonly session: SaslSession | null;
   readonly frames: RingQueue<Buffer> = new RingQueue();

@@ -317,11 +317,13 @@ export class BrokerProcess implements RunningBroker, ProcessView {
   /** Replaces the broker with a new instance that takes over its clients but does not process requests yet. */
   protected replaceBroker(): Broker {
     const clients = clientsOf(this.broker!);
+    const consumers = this.broker!.earlyFetches?.knownConsumers();
     this.saslWorker.reset();
     const broker = this.newBroker();
     broker.intervene({ kind: 'takeRequests', takesRequests: false });
     broker.intervene({ kind: 'announceServices', services: this.broker!.announcedServices });
     broker.takeClients(clients);
+    if (consumers !== undefined) broker.intervene({ kind: 'inheritConsumers', consumers });
     this.excessCount = 0;
     this.relay!.broker = broker;
     this.broker = broker;

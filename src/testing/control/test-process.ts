@@ -19,6 +19,8 @@ import type { ClockTarget } from '../time/time.ts';
  * immediately.
  */
 const DRAIN_TIMEOUT_MS = 5000;
+/** How long a restore waits for `__consumer_offsets`. It continues without the topic, which a disk fault can delay. */
+const CREATE_TIMEOUT_MS = 5000;
 const READY_TIMEOUT_MS = 60_000;
 /** A duration that exceeds every session timeout. */
 const LONGEST_SESSION_MS = 3600_000;
@@ -104,6 +106,8 @@ export class TestProcess extends BrokerProcess implements ClockFollower, ClockTa
     // An incompatible snapshot is rejected here, while the broker is still serving.
     const content = snapshot.diskFor(this.config);
     const before = this.broker!;
+    const { groups } = before;
+    const hasConsumers = !groups.formerMembers.isEmpty || groups.connectedMembers().length > 0;
     before.intervene({ kind: 'takeRequests', takesRequests: false });
     // Close the connections that a `silent` fault has muted, or their clients would still wait during the next test.
     before.intervene({ kind: 'closeSilent' });
@@ -117,6 +121,7 @@ export class TestProcess extends BrokerProcess implements ClockFollower, ClockTa
       await this.advanceEpochsAndIds(stateSeenByClientsOf(before));
       if (!isPowerCut) {
         this.broker!.intervene({ kind: 'forgetProducers' });
+        if (hasConsumers) await this.createOffsetsTopic();
         await this.forgetMembers();
       }
     } catch (error) {
@@ -151,6 +156,16 @@ export class TestProcess extends BrokerProcess implements ClockFollower, ClockTa
     this.trial = null;
     if (broker.isReady) return;
     throw trial.error ?? new Error('the broker did not become ready after restoring the snapshot');
+  }
+
+  /**
+   * Makes this broker the coordinator of all groups, also if the snapshot is older than the first group. A heartbeat would
+   * otherwise get NOT_COORDINATOR, after which KafkaJS 1 rejoins with its old member id and crashes.
+   */
+  private async createOffsetsTopic(): Promise<void> {
+    const broker = this.broker!;
+    broker.intervene({ kind: 'createOffsetsTopic' });
+    await this.until(() => broker.groups.shardCount > 0, CREATE_TIMEOUT_MS);
   }
 
   /**

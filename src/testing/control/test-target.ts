@@ -85,6 +85,7 @@ export function newTestTarget(
       services.withoutConnect(async () => {
         await keepProcessAlive(controls.restore(snapshot));
         controls.faults.hints.reset();
+        controls.faults.positions.onRestore();
       }),
   };
 }

@@ -59,6 +59,8 @@ type Member = {
   readonly clientId: string;
   readonly claims: Map<string, Claim>;
   hasAssignment: boolean;
+  /** Whether a restore has removed it from its group. Its consumer fetches until it notices that. */
+  isFormer: boolean;
   assignedAtMs: number;
   revoked: readonly string[];
   /** The input topics of a streams member, by subtopology id. */
@@ -98,6 +100,19 @@ export class PositionTracker {
       if (member.groupId !== groupId) continue;
       for (const [key, claim] of member.claims)
         if (claim.fetchers !== null) claim.readyOffset ??= endOffsetOf(key);
+    }
+  }
+
+  /**
+   * Notes that a restore has removed all members, so that their claims wait for no Fetch request. The members of earlier
+   * restores are forgotten once others have joined.
+   */
+  onRestore(): void {
+    const hasNewMembers = [...this.members.values()].some(({ isFormer }) => !isFormer);
+    for (const [key, member] of this.members) {
+      if (member.isFormer && hasNewMembers) this.remove(key);
+      member.isFormer = true;
+      for (const claim of member.claims.values()) claim.fetchers = null;
     }
   }
 
@@ -275,6 +290,7 @@ export class PositionTracker {
       clientId,
       claims: new Map(),
       hasAssignment: false,
+      isFormer: false,
       assignedAtMs: nowMs(),
       revoked: [],
       sourceTopics: new Map(),

@@ -8,22 +8,44 @@ import { clientKey } from '../../core/group/assignees.ts';
 
 const CLOSED_CLIENTS_MAX = 1000;
 
+/** `key` identifies the client id and host. */
+type Handshake = { readonly key: string; readonly version: number };
+
+/** All handshakes, as plain data that a recording can store. A closed connection has the id null. */
+export type SavedHandshakes = readonly (Handshake & { readonly connectionId: number | null })[];
+
 export class ClientHandshakes {
-  private readonly byConnection: Map<number, { key: string; version: number }> = new Map();
+  private readonly byConnection: Map<number, Handshake> = new Map();
   private readonly byClient: Map<string, Tally<number>> = new Map();
   /** The last handshake of each client whose connections with one have closed. KafkaJS reconnects without a handshake. */
-  private readonly closed: RecentItems<number> = new RecentItems(CLOSED_CLIENTS_MAX);
+  private readonly closed: RecentItems<Handshake> = new RecentItems(CLOSED_CLIENTS_MAX);
 
   note(requester: Requester, version: number): void {
-    if (this.byConnection.has(requester.connectionId)) return;
-    const key = keyOf(requester);
-    this.byConnection.set(requester.connectionId, { key, version });
-    getOrMake(this.byClient, key, () => new Tally()).add(version);
+    const { connectionId } = requester;
+    if (!this.byConnection.has(connectionId))
+      this.add(connectionId, { key: keyOf(requester), version });
+  }
+
+  save(): SavedHandshakes {
+    return [
+      ...[...this.closed.values()].map((it) => ({ connectionId: null, ...it })),
+      ...[...this.byConnection].map(([connectionId, it]) => ({ connectionId, ...it })),
+    ];
+  }
+
+  /** Takes the handshakes of the broker instance that this one replaces. */
+  load(saved: SavedHandshakes, isOpen: (connectionId: number) => boolean): void {
+    for (const { connectionId, ...handshake } of saved) {
+      if (connectionId !== null && isOpen(connectionId)) this.add(connectionId, handshake);
+      else this.closed.put(handshake.key, handshake);
+    }
   }
 
   of(requester: Requester): Pick<FetchEvidence, 'handshake' | 'clientHandshake'> {
     const key = keyOf(requester);
-    const [version = null, other] = this.byClient.get(key)?.keys() ?? [this.closed.find(key)];
+    const [version = null, other] = this.byClient.get(key)?.keys() ?? [
+      this.closed.find(key)?.version,
+    ];
     return {
       handshake: this.byConnection.get(requester.connectionId)?.version ?? null,
       clientHandshake: other === undefined ? version : null,
@@ -38,7 +60,12 @@ export class ClientHandshakes {
     versions.remove(handshake.version);
     if (versions.size > 0) return;
     this.byClient.delete(handshake.key);
-    this.closed.put(handshake.key, handshake.version);
+    this.closed.put(handshake.key, handshake);
+  }
+
+  private add(connectionId: number, handshake: Handshake): void {
+    this.byConnection.set(connectionId, handshake);
+    getOrMake(this.byClient, handshake.key, () => new Tally()).add(handshake.version);
   }
 }
 

@@ -29,7 +29,8 @@ import {
 } from '../../replication/fetch-plan.ts';
 import type { Partition } from '../../replication/partition.ts';
 import type { ParkedFetch } from '../../replication/produce-fetch-purgatory.ts';
-import { ClientHandshakes } from './client-handshakes.ts';
+import { ClientHandshakes, type SavedHandshakes } from './client-handshakes.ts';
+import type { ConnectedMember } from './former-members.ts';
 import type { GroupHost } from './group-host.ts';
 import { WaitingReaders } from './waiting-readers.ts';
 
@@ -50,6 +51,12 @@ type EarlyFetchPorts = NodeView & {
   readonly connections: Connections;
 };
 
+/** What a broker instance knows about its consumers, and its replacement cannot learn from their open connections. */
+export type KnownConsumers = {
+  readonly handshakes: SavedHandshakes;
+  readonly members: readonly ConnectedMember[];
+};
+
 /** A Fetch that has received an early response. */
 type AnsweredFetch = { readonly slot: ReplySlot; readonly plan: FetchPlan };
 
@@ -65,7 +72,7 @@ type Reader = {
   answered: AnsweredFetch | null;
   /** When the connection began to fetch its current partitions. */
   readonly startedAtMs: number;
-  /** When the connection last received records, or else `startedAtMs`. */
+  /** When the connection last received records or fetched for a former member, or else `startedAtMs`. */
   activeAtMs: number;
   /** Null unless the reader is a member that gets early responses. */
   member: Member | null;
@@ -75,6 +82,8 @@ type Reader = {
 
 type Member = {
   readonly library: ClientLibrary | null;
+  /** Whether it may have been removed from its group (`FormerMembers`). A test then waits for its next heartbeat. */
+  readonly isFormer: boolean;
   /** For each fetched partition, the number of members with the reader's client id and host that are assigned it. */
   readonly assigneeCounts: ReadonlyMap<Partition, number>;
 };
@@ -93,6 +102,25 @@ export class EarlyFetches {
 
   onApiVersions({ requester, apiVersion }: RequestContext): void {
     this.handshakes.note(requester, apiVersion);
+  }
+
+  /** Keeps the early responses of the connected members whose sessions end by `atMs`. Call it before they are removed. */
+  retainMembers(atMs: number): void {
+    const { groups } = this.broker;
+    groups.formerMembers.add(groups.connectedMembers().filter((it) => it.sessionEndMs <= atMs));
+  }
+
+  /** Returns what the replacement of this broker instance inherits. The instance must have begun to stop. */
+  knownConsumers(): KnownConsumers {
+    return { handshakes: this.handshakes.save(), members: this.broker.groups.formerMembers.all() };
+  }
+
+  /** Takes the consumers of the broker instance that this one replaces. Call it after the handover of the connections. */
+  inherit({ handshakes, members }: KnownConsumers): void {
+    const { connections, groups } = this.broker;
+    const isOpen = (connectionId: number): boolean => connections.find(connectionId) !== undefined;
+    this.handshakes.load(handshakes, isOpen);
+    groups.formerMembers.add(members.filter(({ connectionIds }) => connectionIds.every(isOpen)));
   }
 
   /** Returns whether a Fetch would not have been sent yet without the early response to the connection's last one. */
@@ -150,6 +178,7 @@ export class EarlyFetches {
     const leastMs = hasTrait(reader.member.library, 'logsEmptyResponses')
       ? Math.min(LOGGED_WAIT_MS_MIN, waitMsAfter(arrivedAtMs - reader.startedAtMs))
       : 0;
+    if (reader.member.isFormer) reader.activeAtMs = arrivedAtMs;
     const waitMs = Math.max(leastMs, waitMsAfter(arrivedAtMs - reader.activeAtMs));
     return Math.min(arrivedAtMs + waitMs, reader.asked.untilMs);
   }
@@ -218,6 +247,8 @@ export class EarlyFetches {
     const { clientId, remoteAddress, clientSoftwareName: softwareName } = requester;
     const partitions = requestedPartitions(plan);
     const sender = { clientId, clientHost: javaAddress(remoteAddress) };
+    const { formerMembers } = this.broker.groups;
+    formerMembers.expire(this.broker.nowMs);
     const assignees = this.broker.groups.assignees.find(sender, partitions);
     if (partitions.length === 0 || !assignees.every((it) => it !== undefined)) return null;
     const library = findFetchingLibrary(
@@ -226,7 +257,9 @@ export class EarlyFetches {
     );
     if (!this.servesAnyLibrary && !hasTrait(library, 'gainsFromEarlyResponses')) return null;
     const assigneeCounts = new Map(partitions.map((it, i) => [it, assignees[i]!.members.size]));
-    return { library, assigneeCounts };
+    const isFormer =
+      !formerMembers.isEmpty && [...assignees[0]!.members].some((it) => formerMembers.has(it));
+    return { library, isFormer, assigneeCounts };
   }
 }
 

@@ -16,12 +16,7 @@ import {
   TOPOLOGY_PLUGIN_CONFIG,
 } from '../../core/config/assignor-names.ts';
 import type { KafkaConfig } from '../../core/config/kafka-config.ts';
-import {
-  type AssignedMember,
-  Assignees,
-  type AssignmentSource,
-  type FetchSender,
-} from '../../core/group/assignees.ts';
+import { type AssignedMember, Assignees, type FetchSender } from '../../core/group/assignees.ts';
 import { type GroupCounts, newGroupCounts } from '../../core/group/group-admin.ts';
 import type {
   GroupCommand,
@@ -46,15 +41,20 @@ import type { Coordinator } from '../shards/coordinator.ts';
 import { InternalTopic } from '../shards/internal-topic.ts';
 import type { ShardHost, TransactionMarker } from '../shards/shard-host.ts';
 import { ShardTable } from '../shards/shard-table.ts';
+import { type ConnectedMember, FormerMembers } from './former-members.ts';
 import { GroupClusterView } from './group-cluster-view.ts';
 import { GroupCore, groupErrorResponse } from './group-shard.ts';
 
 type GroupShard = ShardHost<GroupCommand, GroupRecord, GroupContinuation, GroupCore>;
 type GroupShards = ShardTable<GroupCommand, GroupRecord, GroupContinuation, GroupCore>;
 
-export class GroupHost implements Coordinator, AssignmentSource {
+export class GroupHost implements Coordinator {
   readonly topic: InternalTopic;
-  readonly assignees: Assignees = new Assignees(this);
+  readonly assignees: Assignees = new Assignees({
+    groupIds: () => new Set([...this.groupIds(), ...this.formerMembers.groupIds()]),
+    assignedMembers: (id) => this.formerMembers.including(id, this.assignedMembers(id)),
+  });
+  readonly formerMembers: FormerMembers = new FormerMembers(this.assignees);
   private readonly node: NodeView;
   private readonly partitions: PartitionTable;
   private readonly answers: ResponseQueue;
@@ -100,6 +100,7 @@ export class GroupHost implements Coordinator, AssignmentSource {
   /** Routes a request about one group to its shard. The ticket gets exactly one response. */
   submit(groupId: string, command: GroupRequest): void {
     const { nowMs, wallMs } = this.node;
+    this.formerMembers.onRequest(groupId, command);
     const shard = this.findShard(groupId);
     if (shard === undefined) {
       const { NOT_COORDINATOR } = ErrorCode;
@@ -173,6 +174,7 @@ export class GroupHost implements Coordinator, AssignmentSource {
     wallMs: number,
     isByBroker: boolean,
   ): void {
+    this.formerMembers.onConnectionClosed(connectionId);
     for (const shard of this.shards.all()) {
       if (shard.activeCore?.followsConnection(connectionId) !== true) continue;
       shard.notify({ kind: 'connectionClosed', connectionId, isByBroker }, nowMs, wallMs);
@@ -188,6 +190,20 @@ export class GroupHost implements Coordinator, AssignmentSource {
   assignedMembers(groupId: string): AssignedMember[] {
     const { nowMs, wallMs } = this.node;
     return this.findShard(groupId)?.activeCore?.assignedMembers(groupId, nowMs, wallMs) ?? [];
+  }
+
+  /** Returns the members whose consumers are connected, and do not wait for the response to a JoinGroup or SyncGroup. */
+  connectedMembers(): ConnectedMember[] {
+    const { nowMs, wallMs } = this.node;
+    return this.groupIds().flatMap((groupId) => {
+      const core = this.findShard(groupId)!.activeCore!;
+      return core.assignedMembers(groupId, nowMs, wallMs).flatMap((member) => {
+        const connectionIds = [...core.connectionIdsOf(member)];
+        const endsInMs = core.memberSession(member, nowMs, wallMs)?.sessionEndsInMs ?? null;
+        if (connectionIds.length === 0 || endsInMs === null) return [];
+        return { ...member, connectionIds, sessionEndMs: nowMs + endsInMs };
+      });
+    });
   }
 
   /**

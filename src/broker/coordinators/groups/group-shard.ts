@@ -166,6 +166,10 @@ export class GroupCore implements ShardCore<GroupCommand, GroupRecord, GroupCont
     return memberSession({ hard: this.hard, soft: this.soft, nowMs, wallMs }, groupId, memberId);
   }
 
+  connectionIdsOf({ groupId, memberId }: Assignee): ReadonlySet<number> {
+    return this.soft.connections.connectionIdsOf(groupId, memberId);
+  }
+
   assignedMembers(groupId: string, nowMs: number, wallMs: number): AssignedMember[] {
     return assignedMembers({ hard: this.hard, soft: this.soft, nowMs, wallMs }, groupId);
   }

@@ -1,18 +1,12 @@
 /** Early Fetch responses with the real KafkaJS, whose reconnections the recorded requests do not show. */
-import { Kafka, logLevel, type PartitionAssigner, PartitionAssigners } from 'kafkajs';
+import { Kafka, logLevel } from 'kafkajs';
 import { expect, it } from 'vitest';
 import { startTestBroker } from '../../../../src/testing/index.ts';
+import { customAssignor } from '../../../support/kafkajs-assignor.ts';
 import { waitUntil } from '../../../support/progress.ts';
 
 /** Longer than the test's timeout, so only an early response can end a Fetch. */
 const MAX_WAIT_MS = 3_600_000;
-
-/** Like NestJS's assignor, it leaves no trace of KafkaJS in JoinGroup. */
-const customAssignor: PartitionAssigner = (options) => {
-  const inner = PartitionAssigners.roundRobin(options);
-  const name = 'custom';
-  return { ...inner, name, protocol: (it) => ({ ...inner.protocol(it), name }) };
-};
 
 it('KafkaJS with a custom assignor gets early responses after it has lost a connection', async () => {
   await using kafka = await startTestBroker({ topics: { orders: {} } });

@@ -4,6 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { clientsOf } from '../../../../src/broker/connection-handover.ts';
 import { encodeEmbedded } from '../../../../src/protocol/consumer-protocol-bytes.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { writeConsumerProtocolAssignment } from '../../../../src/protocol/generated/consumer-protocol.ts';
@@ -49,6 +50,7 @@ function startBroker(value = 'auto'): SimBroker {
 /** The only member of a group with the library's name. It is assigned all partitions. */
 class Member {
   readonly bootstrap: NamedClient;
+  memberId = '';
   private readonly sim: SimBroker;
   private readonly library: Library;
   private readonly clientId: string;
@@ -58,6 +60,11 @@ class Member {
     this.library = library;
     this.clientId = clientId;
     this.bootstrap = this.connect(library.bootstrapHandshake);
+    this.join();
+  }
+
+  join(partitions = PARTITIONS): void {
+    const { library } = this;
     const groupId = library.name;
     const { memberId, generationId } = this.bootstrap.request('JoinGroup', 3, {
       ...{ groupId, protocolType: 'consumer', sessionTimeoutMs: 600_000, rebalanceTimeoutMs: 1000 },
@@ -66,7 +73,8 @@ class Member {
         metadata: Buffer.from(hex, 'hex'),
       })),
     });
-    const assignedPartitions = [{ topic: 'orders', partitions: PARTITIONS }];
+    this.memberId = memberId;
+    const assignedPartitions = [{ topic: 'orders', partitions }];
     const assignment = encodeEmbedded(
       { assignedPartitions, userData: null },
       0,
@@ -87,9 +95,10 @@ class Member {
   }
 
   sendFetch(client: NamedClient, partition: number, fetchOffset: number): void {
-    const { fetchVersion, maxWaitMs, maxBytes, sessionEpoch, currentLeaderEpoch, logStartOffset } =
-      this.library;
-    const { topicId } = this.sim.broker.image.topicsByName.get('orders')!;
+    const { fetchVersion, maxWaitMs, maxBytes, sessionEpoch, logStartOffset } = this.library;
+    const { topicId, partitions: images } = this.sim.broker.image.topicsByName.get('orders')!;
+    const currentLeaderEpoch =
+      this.library.currentLeaderEpoch < 0 ? -1 : images[partition]!.leaderEpoch;
     const partitions = [
       { partition, fetchOffset, currentLeaderEpoch, logStartOffset, partitionMaxBytes: 1000 },
     ];
@@ -97,12 +106,12 @@ class Member {
     client.send('Fetch', fetchVersion, { maxWaitMs, minBytes: 1, maxBytes, sessionEpoch, topics });
   }
 
-  /** Returns how long a Fetch on a new connection waits. */
-  waitMs(): number {
-    const client = this.connect();
+  /** Returns how long a Fetch waits, by default on a new connection. */
+  waitMs(client = this.connect()): number {
     const startMs = this.sim.clock.nowMs;
     this.sendFetch(client, 0, 0);
     this.sim.runUntil(() => client.connection.replies.length > 0, 'the response');
+    client.connection.takeReply('Fetch');
     return this.sim.clock.nowMs - startMs;
   }
 }
@@ -192,6 +201,111 @@ describe("a member's empty Fetch by default", () => {
   ])('keeps its whole wait for an unknown library that differs from %s by %j', (name, change) => {
     const library = { ...named(name), ...change };
     expect(new Member(startBroker(), library).waitMs()).toBe(library.maxWaitMs);
+  });
+});
+
+describe("a member's empty Fetch after a restore has removed the member", () => {
+  /** Replaces the broker instance behind its connections, and expires all members, as a restore does. */
+  function restore(sim: SimBroker): void {
+    sim.broker.beginStop();
+    const clients = clientsOf(sim.broker);
+    const consumers = sim.broker.earlyFetches?.knownConsumers();
+    sim.revive();
+    const { broker, clock } = sim;
+    broker.takeClients(clients);
+    if (consumers !== undefined) broker.intervene({ kind: 'inheritConsumers', consumers });
+    sim.runUntil(() => broker.groups.shardCount > 0 && !broker.groups.isLoading, 'the groups');
+    const { nowMs, wallMs } = clock;
+    broker.intervene({ kind: 'expireSessions', atMs: nowMs + 3_600_000, wallMs });
+    sim.settle();
+    expect(broker.groups.groupIds().flatMap((it) => broker.groups.assignedMembers(it))).toEqual([]);
+  }
+
+  function restored(library: Library, value = 'auto') {
+    const sim = startBroker(value);
+    const member = new Member(sim, library);
+    const fetcher = member.connect();
+    restore(sim);
+    return { sim, member, fetcher };
+  }
+
+  it.each(EARLY)('is answered early for $name, before and after it has rejoined', (library) => {
+    const { sim, member, fetcher } = restored(library);
+    expect(member.waitMs(fetcher)).toBe(50);
+    restore(sim);
+    expect(member.waitMs(fetcher)).toBe(50);
+    member.join();
+    expect(member.waitMs(fetcher)).toBe(50);
+  });
+
+  it('is answered after 50 ms until KafkaJS has rejoined, and only then waits longer', () => {
+    const { member, fetcher } = restored(named('KafkaJS 2'));
+    for (let i = 0; i < 60; i++) expect(member.waitMs(fetcher)).toBe(50);
+    member.join();
+    expect(member.waitMs(fetcher)).toBe(50);
+    for (let i = 0; i < 20; i++) member.waitMs(fetcher);
+    expect(member.waitMs(fetcher)).toBeGreaterThan(100);
+  });
+
+  it('is answered early for a custom assignor whose connection with the handshake had closed', () => {
+    const sim = startBroker();
+    const library = { ...named('NestJS'), bootstrapHandshake: null };
+    const member = new Member(sim, library);
+    member.connect(named('NestJS').bootstrapHandshake).connection.cut();
+    sim.tick();
+    restore(sim);
+    expect(member.waitMs()).toBe(50);
+  });
+
+  it.each(OTHERS)('keeps its whole wait for $name, before and after it has rejoined', (library) => {
+    const { member, fetcher } = restored(library);
+    expect(member.waitMs(fetcher)).toBe(library.maxWaitMs);
+    member.join();
+    expect(member.waitMs(fetcher)).toBe(library.maxWaitMs);
+  });
+
+  it('keeps its whole wait without early responses, as in strict mode', () => {
+    const { member, fetcher } = restored(named('KafkaJS 2'), 'false');
+    expect(member.waitMs(fetcher)).toBe(5000);
+  });
+
+  it('keeps its whole wait for a reader with another client id', () => {
+    const { sim, member } = restored(named('KafkaJS 2'));
+    expect(member.waitMs(new NamedClient(sim, 'reader'))).toBe(5000);
+  });
+
+  it("keeps its whole wait for a reader with the member's client id that waits beside it", () => {
+    const { member, fetcher } = restored(named('KafkaJS 2'));
+    member.sendFetch(fetcher, 0, 0);
+    expect(member.waitMs()).toBe(5000);
+  });
+
+  it.each<[string, (member: Member, sim: SimBroker) => unknown]>([
+    ['has rejoined, and got other partitions', (member) => member.join([1])],
+    [
+      'has left',
+      ({ bootstrap, memberId }) =>
+        bootstrap.request('LeaveGroup', 2, { groupId: named('KafkaJS 2').name, memberId }),
+    ],
+    [
+      'has rejoined with the consumer protocol',
+      ({ bootstrap }) => bootstrap.heartbeat(named('KafkaJS 2').name, 0, ['other']),
+    ],
+    ['has disconnected', ({ bootstrap }) => bootstrap.connection.cut()],
+    [
+      'has not rejoined within its session timeout',
+      ({ bootstrap }, sim) => {
+        for (let minute = 0; minute < 10; minute++) {
+          sim.runFor(60_000, 1000);
+          bootstrap.request('Metadata', 1, { topics: [] });
+        }
+      },
+    ],
+  ])("keeps its whole wait for a reader with the member's client id once that %s", (_name, act) => {
+    const { sim, member } = restored(named('KafkaJS 2'));
+    expect(member.waitMs()).toBe(50);
+    act(member, sim);
+    expect(member.waitMs()).toBe(5000);
   });
 });
 
