@@ -52,3 +52,22 @@ it("the offset of a connection that may be another group's running consumer is n
   lookedUp(claims, 'billing');
   expect(fetch(shipping)).toEqual([]);
 });
+
+it.each(['their first connections', 'new connections'])(
+  'when one of two groups that started together rejoins, both must fetch, on %s',
+  (which) => {
+    const claims = new PartitionClaims();
+    const fetch = (connection: object) => claims.noteFetch(connection, 'client', 'orders-0');
+    lookedUp(claims, 'billing');
+    lookedUp(claims, 'shipping');
+    const first = [{}, {}] as const;
+    first.forEach(fetch);
+    const [billing, shipping] = which === 'new connections' ? [{}, {}] : first;
+    [billing, shipping].forEach(fetch);
+    const next = lookedUp(claims, 'billing');
+    fetch(shipping);
+    expect(next.hasPosition).toBe(false);
+    fetch(billing);
+    expect(next.hasPosition).toBe(true);
+  },
+);

@@ -153,13 +153,12 @@ describe('consumers with one client id', () => {
   /** Returns a consumer that takes each step only when the test says so. */
   async function steppedConsumer(kafka: TestBroker, groupId: string) {
     const client = new Client({ bootstrapServers: kafka.bootstrapServers, clientId: 'app' });
-    const open = () => TcpClient.open(kafka.listeners[0]!.port, '127.0.0.1', 'app');
-    let raw = await open();
+    const raw = await TcpClient.open(kafka.listeners[0]!.port, '127.0.0.1', 'app');
     onTestFinished(async () => void (await Promise.all([client.close(), raw.close()])));
     const name = 'orders';
     return {
-      join: async () => {
-        await new GroupMember(client, groupId, [name]).join();
+      join: () => new GroupMember(client, groupId, [name]).join(),
+      lookUp: async () => {
         await raw.request('OffsetFetch', 5, { groupId, topics: [{ name, partitionIndexes: [0] }] });
         const partitions = [{ partitionIndex: 0, timestamp: LATEST_TIMESTAMP }];
         await raw.request('ListOffsets', 1, { replicaId: -1, topics: [{ name, partitions }] });
@@ -167,10 +166,6 @@ describe('consumers with one client id', () => {
       fetch: (fetchOffset = 0) => {
         const topics = [{ topic: name, partitions: [{ partition: 0, fetchOffset }] }];
         return raw.request('Fetch', 4, { replicaId: -1, topics });
-      },
-      reconnect: async () => {
-        await raw.close();
-        raw = await open();
       },
     };
   }
@@ -181,9 +176,11 @@ describe('consumers with one client id', () => {
     const empty = await kafka.snapshot();
     const paused = await steppedConsumer(kafka, 'billing');
     await paused.join();
+    await paused.lookUp();
     await kafka.group('billing').ready();
     await kafka.restore(empty);
     await paused.join();
+    await paused.lookUp();
     await kafka.group('billing').ready();
     await kafka.produce('orders', { value: 'a' });
     await paused.fetch(1);
@@ -192,27 +189,20 @@ describe('consumers with one client id', () => {
     ]);
   });
 
-  it.each(['one after the other', 'together', 'together, and have reconnected'])(
-    "a running consumer does not confirm another group's position after a restore if they started %s",
-    async (order) => {
-      await using kafka = await startTestBroker(options);
-      const empty = await kafka.snapshot();
-      const running = await steppedConsumer(kafka, 'running');
-      const slow = await steppedConsumer(kafka, 'slow');
-      await running.join();
-      if (order === 'one after the other') await running.fetch();
-      await slow.join();
-      await Promise.all([running.fetch(), slow.fetch()]);
-      await kafka.restore(empty);
-      if (order.endsWith('reconnected')) {
-        await Promise.all([running.reconnect(), slow.reconnect()]);
-        await Promise.all([running.fetch(), slow.fetch()]);
-      }
-      await slow.join();
-      await running.fetch();
-      await expect(kafka.group('slow').ready(NOW)).rejects.toThrow('no position in orders-0');
-      await slow.fetch();
-      expect(await kafka.group('slow').ready(NOW)).toHaveLength(1);
-    },
-  );
+  it("a running consumer does not confirm another group's position after a restore", async () => {
+    await using kafka = await startTestBroker(options);
+    const empty = await kafka.snapshot();
+    const running = await steppedConsumer(kafka, 'running');
+    const slow = await steppedConsumer(kafka, 'slow');
+    for (const consumer of [running, slow]) {
+      await consumer.join();
+      await consumer.fetch();
+    }
+    await kafka.restore(empty);
+    await slow.join();
+    await running.fetch();
+    await expect(kafka.group('slow').ready(NOW)).rejects.toThrow('no position in orders-0');
+    await slow.fetch();
+    expect(await kafka.group('slow').ready(NOW)).toHaveLength(1);
+  });
 });
