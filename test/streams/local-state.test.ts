@@ -123,7 +123,7 @@ describe('the state of an earlier release', () => {
     return { broker, file: join(directory, 'state/released/data.mdb'), warnings, expectWhole };
   }
 
-  it.each(['d55860c', '4edff11', '652c000', 'c30f6d4'])(
+  it.each(['d55860c', '4edff11', '652c000', 'c30f6d4', 'c2acb79'])(
     'opens whole from the sorted runs of %s, without its changelogs',
     async (commit) => {
       const { broker, warnings, expectWhole } = await openReleased(

@@ -54,6 +54,7 @@ it.each([
   ['4edff11-cluster-tiered', 3],
   ['652c000-cluster-tiered', 3],
   ['c30f6d4-cluster-tiered', 3],
+  ['c2acb79-cluster-tiered', 3],
 ])(
   'the released cluster %s serves all its records, and claims its tier',
   async (sample, brokers) => {

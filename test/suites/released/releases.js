@@ -15,6 +15,7 @@ export const RELEASES = [
   '4edff11',
   '652c000',
   'c30f6d4',
+  'c2acb79',
 ];
 
 /** The releases whose error messages have all been rewritten since. any-wording.js applies to their tests. */

@@ -196,6 +196,7 @@ const GOLDEN = [
   ['odradek-4edff11-after-kill', 'odradek-4edff11-records'],
   ['odradek-652c000-after-kill', 'odradek-652c000-records'],
   ['odradek-c30f6d4-after-kill', 'odradek-c30f6d4-records'],
+  ['odradek-c2acb79-after-kill', 'odradek-c2acb79-records'],
 ];
 
 export async function runGoldenSuite(context, javaProgram) {
