@@ -20,6 +20,9 @@ type Words = readonly string[];
 
 const IS_WINDOWS = process.platform === 'win32';
 
+/** The command line of `npx` or of a package script, from which a broker concludes that it must end with them. */
+export const SCRIPT_VARIABLE = 'npm_lifecycle_script';
+
 /** The commands of `cmd.exe` itself, which have no file. */
 const BUILT_IN = `assoc break call cd chdir cls color copy date del dir echo erase exit for ftype if md mkdir mklink move
   path pause popd prompt pushd rd rem ren rename rmdir set start time title type ver verify vol`;
@@ -45,10 +48,11 @@ function scriptRunnerFor(program: string, options: object): CrossSpawn | undefin
 }
 
 /** `node:child_process` is loaded on first use, because most startups do not need it. */
-function prepare<Base extends object>(
+function prepare<Base extends Pick<Node.SpawnOptions, 'env'>>(
   program: string,
-  { mayBeScript, isUsersCommand, ...options }: Base & OwnOptions,
+  { mayBeScript, isUsersCommand, ...given }: Base & OwnOptions,
 ) {
+  const options = { ...given, env: withoutScript(given.env) };
   const node = loadPackage('node:child_process') as typeof Node;
   const scripts =
     IS_WINDOWS && mayBeScript === true ? scriptRunnerFor(program, options) : undefined;
@@ -58,6 +62,16 @@ function prepare<Base extends object>(
     execFile: node.execFile,
     options: { ...options, windowsHide: isUsersCommand !== true },
   };
+}
+
+/** A broker below this process is not the command of the package script, and must not end with its own parent. */
+function withoutScript(env: NodeJS.ProcessEnv | undefined): NodeJS.ProcessEnv | undefined {
+  const variables = Object.entries(env ?? process.env);
+  // Windows ignores the case of a variable's name, and some programs pass it on in upper case.
+  const kept = variables.filter(
+    ([name, value]) => name.toLowerCase() !== SCRIPT_VARIABLE || !value?.includes('odradek'),
+  );
+  return kept.length === variables.length ? env : Object.fromEntries(kept);
 }
 
 export function startProcess(

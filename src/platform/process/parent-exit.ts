@@ -7,6 +7,7 @@
 
 import type { Environment } from '../config/config-sources.ts';
 import { clearInterval, setInterval } from '../real-time.ts';
+import { SCRIPT_VARIABLE } from './child-process.ts';
 import { describeProcess, isChildOf, type ProcessInfo } from './process-table.ts';
 
 /**
@@ -24,20 +25,41 @@ const PACKAGE_MANAGER =
 /** A shell whose `-c` command runs Odradek or a package manager. */
 const SHELL =
   /^(?:\S*\b(?:ba|da|z)?sh|.*?\bcmd(?:\.exe)?"?(?: +\/\w)*) +[-/]c .*\b(?:odradek|npm|npx|pnpm|yarn)\b/is;
-/** `npx` puts the command in double quotes, or in single quotes in newer versions. */
+/** Captures the arguments. `npx` puts the command in double quotes, or in single quotes in newer versions. */
 const ODRADEK_COMMAND =
-  /(?:^|&&|;)\s*(?:\w+=\S*\s+)*(?:node\s+)?(?:\S*[\\/]|["'])?odradek(?:\.js)?["']?(?:\s|$)/;
+  /(?:^|&&|;)\s*(?:\w+=\S*\s+)*(?:node\s+)?(?:\S*[\\/]|["'])?odradek(?:\.js)?["']?(?=\s|$)([^&;|]*)/g;
 const BACKGROUND_OPERATOR = /(?<![&>])&(?![&>])/;
+/** A command's name, as opposed to an option, a variable or a redirection. */
+const COMMAND_NAME = /^[a-z][\w.-]*$/;
 
-/** Whether `npx` or a package script runs this broker in the foreground. A script with `odradek start &` does not. */
-export function isForegroundScript(environment: Environment): boolean {
-  const script = environment['npm_lifecycle_script'] ?? '';
-  return ODRADEK_COMMAND.test(script) && !BACKGROUND_OPERATOR.test(script);
+/** Returns the arguments of each Odradek command in a package script, unless the script runs something in the background. */
+function foregroundCommands(script: string): string[][] {
+  if (BACKGROUND_OPERATOR.test(script)) return [];
+  return [...script.matchAll(ODRADEK_COMMAND)].map(([, args]) => args!.trim().split(/\s+/));
+}
+
+/**
+ * Whether `npx` or a package script runs this process in the foreground. A script with `odradek start &` does not.
+ *
+ * All descendants of a script inherit its variable. So the script must name the same command as this process, and
+ * `startProcess` keeps the variable from the children of Odradek itself.
+ */
+export function isForegroundScript(
+  environment: Environment,
+  command: string | undefined = process.argv[2],
+): boolean {
+  return foregroundCommands(environment[SCRIPT_VARIABLE] ?? '').some(([name = '', ...args]) => {
+    if (name === 'start' && args.includes('--detach')) return false;
+    return name === command || !COMMAND_NAME.test(name);
+  });
 }
 
 /** Whether the user has typed `npx odradek`, in which case the shell may not find `odradek` alone. */
 export function isRunByNpx(environment: Environment): boolean {
-  return environment['npm_lifecycle_event'] === 'npx' && isForegroundScript(environment);
+  const script = environment[SCRIPT_VARIABLE];
+  // `npx` always sets the script, so it is missing only below `npx odradek run`.
+  const isOdradek = script === undefined || foregroundCommands(script).length > 0;
+  return environment['npm_lifecycle_event'] === 'npx' && isOdradek;
 }
 
 export type Ownership = {

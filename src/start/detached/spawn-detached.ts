@@ -20,8 +20,7 @@ export async function spawnDetached({
   const child = spawnStart({
     options: { ...options, startupLog },
     args: ['--detach', '--', ...settings],
-    // With this variable, the broker would shut down when the package script ends.
-    env: { ...env, npm_lifecycle_script: undefined },
+    env,
     stdio: ['ignore', log, log],
   });
   closeSync(log);

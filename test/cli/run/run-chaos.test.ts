@@ -59,6 +59,8 @@ it("the command that repeats a run replaces the options of chaos, but not the co
 it.each([
   ["'odradek'", 'npx odradek run'],
   ['vitest', 'odradek run'],
+  // The command of `npx odradek run` has started this run.
+  [undefined, 'npx odradek run'],
 ])('the command that repeats a run of npx %s begins with %s', (script, start) => {
   vi.stubEnv('npm_lifecycle_event', 'npx').stubEnv('npm_lifecycle_script', script);
   onTestFinished(() => void vi.unstubAllEnvs());
