@@ -12,7 +12,6 @@ const HOST = '127.0.0.1';
 const PORT = 9092;
 export const DEFAULT_BOOTSTRAP_SERVERS: string = `${HOST}:${PORT}`;
 const LOCAL_ADDRESS = /(?:^|,)(?:127\.0\.0\.1|localhost|0\.0\.0\.0):/;
-const DEFAULT_ADDRESS = new RegExp(`${LOCAL_ADDRESS.source}${PORT}\\b`);
 
 let ofProject: readonly BrokerEntry[] = [];
 let isDefaultPortTaken = false;
@@ -32,12 +31,27 @@ export async function surveyProject(isQuiet: boolean = false): Promise<void> {
 /** Adds the address that a broker listens on, because this machine may not resolve the advertised one. */
 function withBoundAddress(entry: BrokerEntry): BrokerEntry {
   const { bootstrapServers, loopbackPorts = [] } = entry;
-  if (loopbackPorts.length === 0 || DEFAULT_ADDRESS.test(bootstrapServers)) return entry;
+  const isAdvertised = (port: number): boolean => localAddress(port).test(bootstrapServers);
+  if (loopbackPorts.length === 0 || [PORT, ...loopbackPorts].some(isAdvertised)) return entry;
   if (loopbackPorts.includes(PORT))
     return { ...entry, bootstrapServers: DEFAULT_BOOTSTRAP_SERVERS };
   if (LOCAL_ADDRESS.test(bootstrapServers)) return entry;
   // The advertised address stays first, because a certificate may be valid only for its host.
   return { ...entry, bootstrapServers: `${bootstrapServers},${HOST}:${loopbackPorts[0]}` };
+}
+
+function localAddress(port: number): RegExp {
+  return new RegExp(`${LOCAL_ADDRESS.source}${port}\\b`);
+}
+
+/** Whether the default port leads to this broker, if only through a listener whose advertised address is for containers. */
+function hasDefaultPort(entry: BrokerEntry): boolean {
+  const { bootstrapServers, loopbackPorts = [], dockerBootstrapServers = '' } = entry;
+  return (
+    localAddress(PORT).test(bootstrapServers) ||
+    loopbackPorts.includes(PORT) ||
+    dockerBootstrapServers.split(',').some((it) => it.endsWith(`:${PORT}`))
+  );
 }
 
 /** Returns whether the project has several brokers, and nothing listens on the default port. */
@@ -52,7 +66,7 @@ export function isBrokerAmbiguous(): boolean {
  * @throws {UserError} If the project has several brokers to choose from.
  */
 export function findProjectBroker(): BrokerEntry | undefined {
-  const usual = ofProject.find((it) => DEFAULT_ADDRESS.test(it.bootstrapServers));
+  const usual = ofProject.find(hasDefaultPort);
   if (usual !== undefined || ofProject.length === 0) return usual;
   const choices = ofProject.map((it) => `-b ${it.bootstrapServers}`).join(' or ');
   if (isBrokerAmbiguous()) throw new UserError(`this project has several brokers: pass ${choices}`);

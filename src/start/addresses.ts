@@ -62,7 +62,7 @@ export type Announcement = LaunchAddresses & {
   readonly variables?: readonly string[];
   /** The ports that the configs or the Compose file name. A restart frees them. */
   readonly configuredPorts?: readonly number[];
-  /** The configured ports on which a broker accepts clients at 127.0.0.1, whatever it advertises. */
+  /** The configured ports on which a broker accepts clients at 127.0.0.1, whatever it advertises, without that of `--docker`. */
   readonly loopbackPorts?: readonly number[];
   /** The directory of a single node's metadata log, which need not be one of `dataDirs`. */
   readonly metadataDir?: string | undefined;

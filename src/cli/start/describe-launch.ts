@@ -1,5 +1,5 @@
 import { pathWord } from '../../platform/process/shell-word.ts';
-import { hostAndPortText, isAnyHost } from '../../protocol/config/endpoints.ts';
+import { DOCKER_LISTENER, hostAndPortText, isAnyHost } from '../../protocol/config/endpoints.ts';
 import type { Announcement } from '../../start/addresses.ts';
 import { bootstrapServersOf } from '../../start/addresses.ts';
 import type { Launch } from '../../start/launch.ts';
@@ -40,8 +40,10 @@ export function describeLaunch(launch: Launch): Announcement {
     configuredPorts: launch.configuredPorts,
     loopbackPorts: nodes.config.brokerListeners
       .filter(
-        ({ host, port }) =>
-          port !== 0 && (isAnyHost(host) || ['127.0.0.1', 'localhost'].includes(host)),
+        ({ name, host, port }) =>
+          name !== DOCKER_LISTENER &&
+          port !== 0 &&
+          (isAnyHost(host) || ['127.0.0.1', 'localhost'].includes(host)),
       )
       .map(({ port }) => port),
     variables: spec.logLevel === 'silent' ? [] : variables,

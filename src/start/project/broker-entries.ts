@@ -16,6 +16,7 @@ export type BrokerEntry = {
   readonly adminUrl: string | null;
   readonly caFile?: string | undefined;
   readonly loopbackPorts?: Announcement['loopbackPorts'];
+  readonly dockerBootstrapServers?: string | undefined;
 };
 
 /** Makes this process the broker of its working directory until it exits. */
@@ -25,6 +26,7 @@ export function addBrokerEntry({
   adminUrl,
   caFile,
   loopbackPorts,
+  dockerBootstrapServers,
 }: Announcement): void {
   try {
     const entry: BrokerEntry = {
@@ -34,6 +36,7 @@ export function addBrokerEntry({
       adminUrl,
       caFile,
       loopbackPorts,
+      dockerBootstrapServers,
     };
     const path = join(privateDirectory('brokers'), `${pid}.json`);
     const write = (): void => writeFileSync(path, JSON.stringify(entry));
