@@ -151,6 +151,9 @@ async function runStart(
       throw new UserError(`unexpected argument ${settings[0]}: repeat --compose for each file`);
     return (await import('./compose/start-compose.ts')).startCompose(options, announce);
   }
+  // `odradek restart` binds the ports of a detached broker again, and SIGUSR2 those of a cluster's member.
+  if (options['detach'] === true || options['member'] !== undefined)
+    (await import('../platform/net/listen.ts')).useLastingPorts();
   const { start } = await import('./start/start.ts');
   const { planStart } = await import('./start/plan-start.ts');
   const plan = { ...(await planStart(options)), announce, dryRun: options['dryRun'] };

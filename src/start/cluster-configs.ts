@@ -1,8 +1,10 @@
 /** Turns the description of a cluster into the config and the data directory of each node, wherever the nodes will run. */
+
 import { join } from 'node:path';
 import { assert } from '../base/assert.ts';
 import { KafkaConfig } from '../broker/core/config/kafka-config.ts';
 import { checkPortFree } from '../platform/net/free-ports.ts';
+import type { PortClaims } from '../platform/net/lasting-ports.ts';
 import { newUuid } from '../platform/new-uuid.ts';
 import { DEFAULT_HOST, DEFAULT_PORT, hostAndPortText } from '../protocol/config/endpoints.ts';
 import {
@@ -21,10 +23,17 @@ type Properties = ReadonlyMap<string, string>;
 
 export const CLUSTER_ID_CONFIG = 'odradek.cluster.id';
 
-/** Returns the configs of all nodes, after the launch has reviewed them and their directories have been created. */
-export async function prepareCluster(context: NodeContext): Promise<KafkaConfig[]> {
+/**
+ * Returns the configs of all nodes, after the launch has reviewed them and their directories have been created. It adds the
+ * ports of their listeners to `claims`.
+ */
+export async function prepareCluster(
+  context: NodeContext,
+  claims: PortClaims,
+): Promise<KafkaConfig[]> {
   const { spec } = context;
   const configs = await clusterConfigs(context, false);
+  await claims.add(configs.flatMap(({ listeners }) => listeners.map(({ port }) => port)));
   await context.review(configs);
   if (clusterDataDir(spec) !== null) makeClusterDirectories(configs.flatMap((it) => it.logDirs));
   return configs;

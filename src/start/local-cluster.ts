@@ -11,6 +11,7 @@ import { BrokerProcess, type BrokerProcessOptions } from '../broker/runtime/brok
 import { MemoryDisk } from '../broker/runtime/disk/memory-disk.ts';
 import type { BoundListener } from '../broker/runtime/running-broker.ts';
 import { withoutLink } from '../platform/files/symbolic-links.ts';
+import { PortClaims } from '../platform/net/lasting-ports.ts';
 import type { LazyPinoLogger } from '../platform/process/pino-logger.ts';
 import { isListenerPortInUse } from '../platform/start-errors.ts';
 import type { AnnouncedUrls } from '../protocol/describe-diagnostics.ts';
@@ -34,6 +35,7 @@ const PORT_ATTEMPTS = 5;
 export class LocalCluster implements Nodes {
   protected readonly context: NodeContext;
   private readonly all: Member[] = [];
+  private readonly claims: PortClaims = new PortClaims();
   private urls: AnnouncedUrls = {};
 
   constructor(context: NodeContext) {
@@ -80,9 +82,10 @@ export class LocalCluster implements Nodes {
   async start(): Promise<void> {
     for (let attempt = 1; ; attempt++) {
       try {
-        await this.startMembers(await prepareCluster(this.context));
+        await this.startMembers(await prepareCluster(this.context, this.claims));
         return;
       } catch (error) {
+        await this.claims.release();
         const mayRetry = picksPorts(this.context.spec) && attempt < PORT_ATTEMPTS;
         if (!mayRetry || !isListenerPortInUse(error)) throw error;
       }
@@ -116,11 +119,13 @@ export class LocalCluster implements Nodes {
   }
 
   async stop(): Promise<void> {
-    await Promise.all(this.all.map((member) => member.stopWithAll()));
+    await Promise.all(this.all.map((member) => member.stopWithAll())).finally(() =>
+      this.claims.release(),
+    );
   }
 
   async kill(): Promise<void> {
-    await Promise.all(this.all.map((member) => member.kill()));
+    await Promise.all(this.all.map((member) => member.kill())).finally(() => this.claims.release());
   }
 
   /** Creates a node's process. It is called for every startup and restart. */

@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import type { OptionValues } from 'commander';
 import { UserError } from '../../base/user-error.ts';
+import { PortClaims } from '../../platform/net/lasting-ports.ts';
 import { namedDataDirs } from '../../start/default-data-dir.ts';
 import type { DetachedStatus } from '../../start/detached/control-files.ts';
 import { findStartupError } from '../../start/detached/spawn-detached.ts';
@@ -53,12 +54,15 @@ async function restartOne(broker: Running, { fresh, yes, json }: RestartOptions)
   const named =
     dataDirs.length === 0 || options['compose'] ? [] : namedDataDirs(await planStart(options, env));
   await confirmDeletion({ dataDirs, named }, yes === true);
+  const chosen = chosenPorts(options, status);
+  // The claims end with this process.
+  await new PortClaims().add(Object.values(chosen).flatMap((it) => it ?? []));
   await stopOne(broker, printNote);
   if (status.dataDirs === null)
     printNote('odradek: the data was in memory, so the restart discards it');
   await deleteData({ dataDirs, named });
   try {
-    await startDetached(settings, { ...options, ...chosenPorts(options, status), json }, env);
+    await startDetached(settings, { ...options, ...chosen, json }, env);
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
     throw new UserError(
@@ -68,7 +72,7 @@ async function restartOne(broker: Running, { fresh, yes, json }: RestartOptions)
   }
 }
 
-/** Returns the options that keep the ports which the system has chosen, because applications have been given them. */
+/** Returns the options that keep the ports which were chosen for port 0, because applications have been given them. */
 function chosenPorts(options: OptionValues, status: DetachedStatus): OptionValues {
   const urls = {
     adminPort: status.adminUrl,

@@ -1,36 +1,22 @@
-/**
- * Finds free ports for servers that must know each other's ports before any of them listens. The ports are below the
- * ephemeral range, so the system does not assign them to another socket between the check and the bind, or while a
- * server restarts.
- */
-import { randomInt } from 'node:crypto';
+/** Checks ports, and finds free ones for servers that must know each other's ports before any of them listens. */
+
 import { createServer } from 'node:net';
 import { hostAndPortText, isAnyHost, type Listener } from '../../protocol/config/endpoints.ts';
 import { listenError } from '../start-errors.ts';
+import { isTakenPortError, withLastingPort } from './lasting-ports.ts';
 import { acceptsConnections, listenOn } from './listen.ts';
 
-const FIRST_PORT = 10_000;
-/** Linux's ephemeral port range starts here. */
-const END_PORT = 32_768;
-const ATTEMPTS_MAX = 1000;
-
 export async function findFreePorts(host: string, count: number): Promise<number[]> {
-  const ports = new Set<number>();
-  for (let i = 0; i < ATTEMPTS_MAX; i++) {
-    if (ports.size === count) return [...ports];
-    const port = randomInt(FIRST_PORT, END_PORT);
-    if (!ports.has(port) && (await isFree(host, port))) ports.add(port);
-  }
-  throw new Error(
-    `cannot find ${count} free ports on ${host} between ${FIRST_PORT} and ${END_PORT}`,
-  );
+  const ports: number[] = [];
+  const ifFree = async (port: number): Promise<number | null> =>
+    !ports.includes(port) && (await isFree(host, port)) ? port : null;
+  while (ports.length < count) ports.push(await withLastingPort(host, ifFree));
+  return ports;
 }
 
 async function isFree(host: string, port: number): Promise<boolean> {
   const error = await tryToBind(host, port);
-  // Windows returns EACCES for the port ranges that Hyper-V and WSL reserve.
-  if (error === null || error.code === 'EADDRINUSE' || error.code === 'EACCES')
-    return error === null;
+  if (error === null || isTakenPortError(error)) return error === null;
   throw listenError('listeners', host, error);
 }
 

@@ -2,8 +2,10 @@
  * Binds servers to a configured host. Node binds a host name to its first address only, and for `localhost` that may be `::1`,
  * while clients try `127.0.0.1` or the reverse. `localhost` therefore gets one server for each loopback address.
  */
+
 import { type AddressInfo, connect, type Server } from 'node:net';
 import { setImmediate } from '../real-time.ts';
+import { isTakenPortError, withLastingPort } from './lasting-ports.ts';
 
 export type BindAddress = {
   /** The host to bind, or empty for all interfaces. */
@@ -20,8 +22,28 @@ const PROBE_TIMEOUT_MS = 3000;
 /** The kernel accepts a local connection at once, however busy the server is. */
 const ACCEPT_TIMEOUT_MS = 50;
 
+let picksLastingPorts = false;
+
+/** Gives this thread's servers on port 0 lasting ports. A process calls it if its successor will bind the same ports. */
+export function useLastingPorts(): void {
+  picksLastingPorts = true;
+}
+
 /** Resolves to the listening servers, which share one port. Rejects with the error of `listen`; no server stays open then. */
-export async function listenOn<Listening extends Server>(
+export function listenOn<Listening extends Server>(
+  address: BindAddress,
+  newServer: () => Listening,
+): Promise<[Listening, ...Listening[]]> {
+  if (address.port !== 0 || !picksLastingPorts) return listenAt(address, newServer);
+  return withLastingPort(address.host, (port) =>
+    listenAt({ ...address, port }, newServer).catch((error: Error) => {
+      if (isTakenPortError(error)) return null;
+      throw error;
+    }),
+  );
+}
+
+async function listenAt<Listening extends Server>(
   { addsIpv6Loopback = false, ...address }: BindAddress,
   newServer: () => Listening,
 ): Promise<[Listening, ...Listening[]]> {
@@ -42,7 +64,7 @@ export async function listenOn<Listening extends Server>(
     // still bound, so that the system picks a different one.
     try {
       if (address.port !== 0) throw error;
-      return await listenOn(address, newServer);
+      return await listenAt(address, newServer);
     } finally {
       ipv4.close();
     }

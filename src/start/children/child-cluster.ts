@@ -10,6 +10,7 @@ import type { KafkaConfig } from '../../broker/core/config/kafka-config.ts';
 import { StoppedAtStartError } from '../../broker/runtime/broker-process.ts';
 import { hasClientEventSubscriber } from '../../broker/runtime/client-event-channel.ts';
 import { withoutLink } from '../../platform/files/symbolic-links.ts';
+import { PortClaims } from '../../platform/net/lasting-ports.ts';
 import type { ChildProcess } from '../../platform/process/child-process.ts';
 import { exitText } from '../../platform/process/exit-text.ts';
 import { NonBlockingOutput } from '../../platform/process/non-blocking-output.ts';
@@ -41,8 +42,10 @@ export class ChildCluster implements Nodes {
   private announcements: readonly Announcement[] = [];
   /** The processes that have not exited, by node id. */
   private readonly children: Map<number, ChildProcess> = new Map();
-  /** The admin address of each broker, which a restart keeps even if the system has chosen the port. */
+  /** The admin address of each broker, which a restart keeps even if it was configured with port 0. */
   private readonly adminUrls: Map<number, string> = new Map();
+  /** The ports of the brokers, which stay claimed until this process exits. */
+  private readonly claims: PortClaims = new PortClaims();
   private readonly log: NonBlockingOutput = new NonBlockingOutput(2);
   private urls: AnnouncedUrls = {};
   private isServing: boolean = false;
@@ -87,7 +90,7 @@ export class ChildCluster implements Nodes {
 
   /** Rejects with a `UserError` if a broker exits during the startup. */
   async start(): Promise<void> {
-    this.configs = await prepareCluster(this.context);
+    this.configs = await prepareCluster(this.context, this.claims);
     const all = await Promise.all(this.configs.map((config) => this.spawn(config)));
     if (this.isStopping || !all.every((it) => it !== null)) {
       await this.closed;
@@ -158,7 +161,10 @@ export class ChildCluster implements Nodes {
     });
     void exiting.then((how) => this.onExit(nodeId, `broker ${nodeId} exited (${how})`));
     const announcement = await announcementOf(child).catch(() => null);
-    if (announcement?.adminUrl) this.adminUrls.set(nodeId, announcement.adminUrl);
+    if (announcement?.adminUrl) {
+      this.adminUrls.set(nodeId, announcement.adminUrl);
+      await this.claims.add([Number(new URL(announcement.adminUrl).port)]);
+    }
     return announcement;
   }
 

@@ -12,7 +12,7 @@ import { freePort, freePorts } from '../../support/free-port.js';
 import { waitUntil } from '../../support/progress.ts';
 import { TcpClient } from '../../support/tcp-client.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
-import { buildProgram, killAll, Program, preloading, reservingPorts } from '../program-process.ts';
+import { buildProgram, killAll, Program, preloading } from '../program-process.ts';
 
 const pathOf = (relative: string) => fileURLToPath(new URL(relative, import.meta.url));
 const PATIENT = { timeout: 60_000 };
@@ -116,7 +116,6 @@ it('startup names the variables that it applied, and none of their values', asyn
 it('restart keeps the addresses, the variables and the data, and --fresh deletes the data only with consent', async () => {
   const first = await detach('--port 0 --admin-port 0 --console --schema-registry 0 --fresh', {
     KAFKA_NUM_PARTITIONS: '7',
-    ...(await reservingPorts()),
   });
   const { bootstrapServers, consoleUrl, schemaRegistryUrl } = first;
   const { stdout: status } = await odradek('status');
@@ -213,7 +212,6 @@ it("start --fresh replaces a broker's data with that of a cluster, which can be 
   await (await startBroker({ port: 0, dataDir: join(root, 'data') })).stop();
   const { stderr } = await detach(
     '--fresh --yes -d data --port 0 --brokers 2 --testing --tls --topic orders',
-    await reservingPorts(),
   );
   expect(stderr).toContain('deleted the data');
   // The first restart turns the free ports into fixed ones, which the second must not report as taken.
@@ -333,6 +331,19 @@ it('--docker gives clients on the host and in containers an address each, and sa
     expect(response.resume().statusCode).toBe(200);
   }
 });
+
+it.each(['--port PORT', '--port 0', '--port 0 --brokers 2 --testing'])(
+  'after %s --docker 9092, a client command uses the listener for the host',
+  async (options) => {
+    redirects = { ...redirects, 9092: await freePort(), 9093: await freePort() };
+    const ports = options.replace('PORT', String(await freePort()));
+    await detach(`--memory --topic orders ${ports} --docker kafka:9092`, {
+      REDIRECTS_SERVERS: 'true',
+    });
+    // Unlike the bootstrap request, this command connects to the advertised addresses.
+    expect(await odradek('groups list')).toEqual({ code: 0, stdout: 'no groups\n', stderr: '' });
+  },
+);
 
 it("why needs no password for the admin server of the project's broker", async () => {
   await detach('--port 0 --memory --admin-port 0 --user alice:secret');

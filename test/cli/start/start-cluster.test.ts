@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { Kafka, logLevel } from 'kafkajs';
 import { afterEach, beforeAll, expect, it } from 'vitest';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
-import { buildProgram, killAll, Program, reservingPorts } from '../program-process.ts';
+import { buildProgram, killAll, Program } from '../program-process.ts';
 import { runCommand } from '../run-command.ts';
 
 const START = ['start', '--port', '0', '--memory'];
@@ -145,8 +145,7 @@ it('a cluster outlives a killed broker, starts it again on SIGUSR2, and fails wi
 it('a broker keeps its admin port when SIGUSR2 starts it again', async () => {
   const dataDir = temporaryDirectory();
   const options = ['--port', '0', '--admin-port', '0', '--brokers', '3', '--json', '-d', dataDir];
-  const env = { ...process.env, ...(await reservingPorts()) };
-  const program = new Program(['start', ...options], { env });
+  const program = new Program(['start', ...options]);
   await expect.poll(() => program.output, PATIENT).toContain('"warnings"');
   const { adminUrl, brokers } = JSON.parse(/^\{"bootstrapServers.*/m.exec(program.output)![0]);
   process.kill(brokers[0].pid, 'SIGKILL');
