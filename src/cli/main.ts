@@ -2,6 +2,7 @@
  * The entry point of the CLI. It prints an expected error as a message and any other with its stack, and exits with
  * code 1.
  */
+import { withoutCommands } from '../base/text/workflow-commands.ts';
 import { UserError } from '../base/user-error.ts';
 import { runCommandLine } from './command-line.ts';
 
@@ -31,7 +32,7 @@ runCommandLine(process.argv.slice(2))
     const isExpected = error instanceof UserError;
     const text =
       error instanceof Error ? (isExpected ? error.message : error.stack) : String(error);
-    process.stderr.write(`odradek: ${text}\n`);
+    process.stderr.write(withoutCommands(`odradek: ${text}\n`));
     process.exitCode = 1;
   })
   .finally(() => process.off('beforeExit', reportUnsettled));

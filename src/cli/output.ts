@@ -3,6 +3,7 @@
  */
 
 import { printableText } from '../base/text/printable-text.ts';
+import { withoutCommands } from '../base/text/workflow-commands.ts';
 import type { Feedback } from '../platform/feedback.ts';
 import { clearProgress, Progress } from './progress.ts';
 
@@ -11,11 +12,26 @@ export { printableText };
 export type OutputOptions = { readonly json?: boolean | undefined };
 
 export function printLine(line: string): void {
+  printData(forRunner(line));
+}
+
+/** Prints a line of a file that another command will read, such as an export. It is never escaped. */
+export function printData(line: string): void {
   process.stdout.write(`${line}\n`);
+}
+
+/** Escapes workflow commands under GitHub Actions and Azure Pipelines. Elsewhere, standard output stays exact for scripts. */
+export function forRunner(text: string): string {
+  return process.env['GITHUB_ACTIONS'] || process.env['TF_BUILD'] ? withoutCommands(text) : text;
 }
 
 /** Prints a line for the user on standard error, so that it does not mix with data. */
 export function printNote(line: string): void {
+  printWorkflowCommand(withoutCommands(line));
+}
+
+/** Prints a line on standard error without escaping it. */
+export function printWorkflowCommand(line: string): void {
   clearProgress();
   process.stderr.write(`${line}\n`);
 }

@@ -1,4 +1,5 @@
 /** Polls for a condition until a timeout. The timeout error describes the last state that was seen. */
+import { withoutCommands } from '../base/text/workflow-commands.ts';
 import { keepProcessAlive } from '../platform/process/keep-process-alive.ts';
 import { sleep } from '../platform/timers.ts';
 import type { OptionTypes } from '../start/option-validation.ts';
@@ -16,7 +17,8 @@ export type WaitOptions = {
 /** Thrown when a test helper times out. The message says what it waited for, and what it found instead. */
 export class WaitError extends Error {
   constructor(message: string) {
-    super(message);
+    // A test runner prints the message, which has the names of groups and clients.
+    super(withoutCommands(message));
     this.name = 'WaitError';
   }
 }

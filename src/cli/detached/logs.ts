@@ -1,4 +1,5 @@
 /** Implements `odradek logs`. */
+
 import { closeSync, existsSync, openSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
 import { UserError } from '../../base/user-error.ts';
@@ -7,7 +8,7 @@ import { logPath } from '../../start/detached/control-files.ts';
 import { keptLogPath, readChunk, startOfLastLines } from '../../start/detached/log-files.ts';
 import { choiceError, noBrokerError, select, withSurvey } from '../../start/detached/survey.ts';
 import { projectDirectories } from '../../start/project/project-directories.ts';
-import { type OutputOptions, printNote, writeOut } from '../output.ts';
+import { forRunner, type OutputOptions, printNote, writeOut } from '../output.ts';
 import { readableLine } from '../start/log-lines.ts';
 
 type LogsOptions = OutputOptions & { readonly follow?: boolean; readonly tail?: number };
@@ -43,7 +44,11 @@ async function printLog(
   const file = openSync(path, 'r');
   const decoder = new StringDecoder();
   const print = (lines: readonly string[]): Promise<void> =>
-    writeOut(Buffer.from(lines.map((it) => `${json === true ? it : readableLine(it)}\n`).join('')));
+    writeOut(
+      Buffer.from(
+        lines.map((it) => `${json === true ? it : forRunner(readableLine(it))}\n`).join(''),
+      ),
+    );
   let position = tail === undefined ? 0 : startOfLastLines(file, tail);
   let unfinished = '';
   try {

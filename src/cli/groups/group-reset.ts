@@ -10,8 +10,8 @@ import { readUserText } from '../../platform/files/user-file.ts';
 import {
   type OutputOptions,
   printableText,
+  printData,
   printJson,
-  printLine,
   printNote,
   printTable,
 } from '../output.ts';
@@ -243,7 +243,7 @@ function print(resets: readonly Reset[], hasSeveralGroups: boolean, options: Res
   else if (options.export) {
     for (const { group, topic, partition, newOffset } of resets) {
       const prefix = hasSeveralGroups ? `"${group}",` : '';
-      printLine(`${prefix}"${topic}",${partition},${newOffset}`);
+      printData(`${prefix}"${topic}",${partition},${newOffset}`);
     }
   } else {
     printTable(

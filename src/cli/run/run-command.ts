@@ -1,9 +1,9 @@
 /** Defines `odradek run` and its options. */
 
 import { type Command, InvalidArgumentError } from 'commander';
+import { withoutCommands } from '../../base/text/workflow-commands.ts';
 import { SHORT_WAITS_VARIABLE } from '../../start/short-waits.ts';
-import { withoutCommands } from '../../testing/run/report/report-text.ts';
-import { jsonText, printLine, printNote } from '../output.ts';
+import { jsonText, printLine, printNote, printWorkflowCommand } from '../output.ts';
 import {
   addBrokerOptions,
   parsedOptionsOf,
@@ -57,7 +57,7 @@ export function addRun(program: Command): Command {
       if (options['shortWaits'] === true) process.env[SHORT_WAITS_VARIABLE] = 'true';
       const source = testcontainers ? await containerSource(run, options) : undefined;
       const json = (value: unknown): void => printLine(withoutCommands(jsonText(value)));
-      const printer = { note: printNote, json };
+      const printer = { note: printNote, annotate: printWorkflowCommand, json };
       const settings = { options, variables, showsLog, audit, source, printer };
       const { runCampaign, runWithBroker } = await import('./run.ts');
       if (faults === null) await runWithBroker(command, settings);

@@ -1,4 +1,5 @@
 /** `odradek schemas`: manages the schemas of Odradek's registry or any other registry with Confluent's API. */
+
 import { UserError } from '../../base/user-error.ts';
 import { readUserText } from '../../platform/files/user-file.ts';
 import type { SchemaType } from '../../schema/core/parsed-schema.ts';
@@ -6,7 +7,14 @@ import type { SchemaReference, StoredSchema } from '../../schema/core/registered
 import { COMPATIBILITY_LEVELS } from '../../schema/core/registry/entities.ts';
 import type { RegistryClient } from '../../schema/registry-client.ts';
 import { isSubjectMissing, unlessMissing } from '../../schema/schema-source.ts';
-import { type OutputOptions, printJson, printLine, printNote, printTable } from '../output.ts';
+import {
+  type OutputOptions,
+  printData,
+  printJson,
+  printLine,
+  printNote,
+  printTable,
+} from '../output.ts';
 import { findRegistry, type RegistryOptions as Registry } from './registry-client.ts';
 
 export type RegistryOptions = OutputOptions & Registry;
@@ -75,7 +83,7 @@ export async function showSchema(
       : `/subjects/${encodeURIComponent(subject)}/versions/${encodeURIComponent(version ?? 'latest')}`;
   const found = (await registry.request('GET', path)) as Schema;
   if (options.json === true) printJson(found);
-  else printLine(found.schema);
+  else printData(found.schema);
 }
 
 export async function registerSchema(

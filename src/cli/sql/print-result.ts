@@ -1,8 +1,9 @@
 /** Prints the result of a query as a table, as JSON lines or as CSV, one chunk of rows at a time. */
+
 import type { DuckDBResult, DuckDBType, DuckDBValue } from '@duckdb/node-api';
 import { csvCell } from '../../base/text/csv-cell.ts';
 import { shortestFloat } from '../../base/text/shortest-float.ts';
-import { lineAligner, printableText, writeOut } from '../output.ts';
+import { forRunner, lineAligner, printableText, writeOut } from '../output.ts';
 import { clearProgress } from '../progress.ts';
 
 type ResultFormat = 'table' | 'json' | 'csv';
@@ -56,14 +57,16 @@ function tableFormatter(names: readonly string[], types: readonly DuckDBType[]):
     );
     const lines = (isFirst ? [names, ...cells] : cells).map((line) => line.map(printableText));
     align ??= lineAligner(lines, isNumber);
-    return lines.map(align);
+    return lines.map(align).map(forRunner);
   };
 }
 
 /** Prints the result of EXPLAIN, which is a drawing of several lines. */
 function planFormatter(): RowFormatter {
   return (rows) =>
-    rows.flatMap(([, plan]) => String(plan).trimEnd().split('\n').map(printableText));
+    rows
+      .flatMap(([, plan]) => String(plan).trimEnd().split('\n').map(printableText))
+      .map(forRunner);
 }
 
 function csvFormatter(names: readonly string[], types: readonly DuckDBType[]): RowFormatter {

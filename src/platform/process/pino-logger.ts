@@ -2,8 +2,10 @@
  * Writes the broker's log through pino, as JSON lines or pretty-printed on a terminal. Loading pino takes longer than
  * the rest of startup, so lines are buffered until shortly after it. An error is written immediately.
  */
+
 import { loadPackage } from '../../base/load-package.ts';
 import type { BrokerLogger } from '../../base/logger.ts';
+import { withoutCommands } from '../../base/text/workflow-commands.ts';
 import { setTimeout, wallMs } from '../real-time.ts';
 import { NonBlockingOutput } from './non-blocking-output.ts';
 
@@ -106,12 +108,13 @@ export class LazyPinoLogger implements BrokerLogger {
 function newPino(options: PinoLoggerOptions): PinoLogger {
   const pino = loadPackage('pino') as Pino;
   const output = options.output ?? new NonBlockingOutput(options.fd);
+  const write = (line: string): void => output.write(withoutCommands(line));
   // Each line carries the time at which it was logged, not the time at which it is written. The level is checked before
   // lines reach pino, because it can change at run time.
   const common = { level: 'debug', base: null, timestamp: false };
   if (!options.pretty) {
     const formatters = { level: (level: string) => ({ level }) };
-    return pino({ ...common, formatters }, output);
+    return pino({ ...common, formatters }, { write });
   }
   const { prettyFactory } = loadPackage('pino-pretty') as PinoPretty;
   const pretty = prettyFactory({
@@ -119,5 +122,5 @@ function newPino(options: PinoLoggerOptions): PinoLogger {
     translateTime: 'SYS:HH:MM:ss.l',
     ignore: 'pid,hostname',
   });
-  return pino(common, { write: (line: string) => output.write(pretty(line)) });
+  return pino(common, { write: (line: string) => write(pretty(line)) });
 }

@@ -1,5 +1,6 @@
 /** Validates the options of `start()` and applies their defaults. */
 
+import { withoutCommands } from '../../base/text/workflow-commands.ts';
 import type { ClientOptions } from '../../client/client.ts';
 import { SECURITY_PROPERTY } from '../../client/client-properties.ts';
 import type { FetchOptions } from '../../client/consumer/fetcher.ts';
@@ -196,5 +197,8 @@ function requireLogger(what: string, value: unknown): Logger {
 }
 
 function defaultLogger(applicationId: string): Logger {
-  return { info: () => {}, warn: (message) => console.warn(`[${applicationId}] ${message}`) };
+  return {
+    info: () => {},
+    warn: (message) => console.warn(withoutCommands(`[${applicationId}] ${message}`)),
+  };
 }

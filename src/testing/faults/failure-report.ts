@@ -1,5 +1,7 @@
 /** Formats the report for a failed test: the recent client requests, what each pending request waits for, and hints. */
+
 import { excerpt } from '../../base/text/excerpt.ts';
+import { withoutCommands } from '../../base/text/workflow-commands.ts';
 import { type Advice, failureLines } from '../../broker/core/hints/hint-lines.ts';
 import type { Hints } from '../../broker/core/hints/hints.ts';
 import { openRequests } from '../../broker/inspect/open-requests.ts';
@@ -82,13 +84,14 @@ export function reportText(
   const held = shown.map(({ api, ageMs, place }) => {
     return `${api}, for ${Math.round(ageMs)} ms: ${shortened(waitReasonText(place))}`;
   });
-  return [
+  const lines = [
     sent.length === 0 ? 'Clients have sent nothing.' : 'Recent client requests, oldest first:',
     ...bounded(sent, -LINES_MAX),
     held.length === 0 ? 'No pending requests.' : 'Pending requests, oldest first:',
     ...bounded(held, LINES_MAX),
     ...(hints.length === 0 ? [] : ['Possible causes:', ...hints.map((it) => `  ${it}`)]),
-  ].join('\n');
+  ];
+  return withoutCommands(lines.join('\n'));
 }
 
 /**

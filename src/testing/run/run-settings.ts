@@ -49,6 +49,8 @@ export type CheckSettings = Pick<ChaosSettings, 'kinds' | 'namedKinds'> & {
 export type Printer = {
   /** Prints text for the user, apart from any data. */
   readonly note: (text: string) => void;
+  /** Prints a workflow command for GitHub's runner, which `note` would escape. */
+  readonly annotate: (line: string) => void;
   readonly json: (value: unknown) => void;
 };
 

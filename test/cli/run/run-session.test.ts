@@ -43,7 +43,11 @@ async function report(
   };
   const audit = { accept: [], failOn: [], relations: [], junitFile: null, ...options };
   const chaos = { seed: 1, runCount: null, only: null, kinds: Object.keys(results) };
-  const settings = { audit, runOnce, printer: { note: printNote, json: printJson } };
+  const settings = {
+    audit,
+    runOnce,
+    printer: { note: printNote, annotate: printNote, json: printJson },
+  };
   const ended = runWithChaos(settings as never, chaos as never);
   expect(await ended.then((status) => `exit ${status}`, String)).toContain(ending);
   return vi.mocked(printNote).mock.calls.join('\n');

@@ -3,11 +3,11 @@ import { fstatSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { withoutCommands } from '../../../src/base/text/workflow-commands.ts';
 import { runInForeground } from '../../../src/testing/run/foreground-command.ts';
 import { OUTPUT_BYTES_MAX, OutputFile } from '../../../src/testing/run/output-file.ts';
 import type { NeverTried } from '../../../src/testing/run/report/never-tried.ts';
 import { storyOf } from '../../../src/testing/run/report/record-story.ts';
-import { withoutCommands } from '../../../src/testing/run/report/report-text.ts';
 import { recordText, timelineLines } from '../../../src/testing/run/report/story-text.ts';
 import type { RunPlan } from '../../../src/testing/run/run-settings.ts';
 import { runCheck } from '../../../src/testing/run/search/point-plan.ts';
@@ -86,7 +86,11 @@ async function check(
   const status = await runCheck(
     {
       audit: { ...audit, ...options },
-      printer: { note: (text: string) => notes.push(text), json: (it: Json) => reports.push(it) },
+      printer: {
+        note: (text: string) => notes.push(text),
+        annotate: (line: string) => notes.push(line),
+        json: (it: Json) => reports.push(it),
+      },
       runOnce: async (plan: RunPlan) =>
         endOf(plan, { ...usual, ...(plan.chaos && script(plan.chaos.fault)) }),
     } as never,

@@ -42,7 +42,11 @@ describe.each(readdirSync(FOLDER))('%s', (file) => {
       junitFile: null,
       isGitHub: false,
     };
-    const printer = { note: () => {}, json: (value: unknown) => void reports.push(value) };
+    const printer = {
+      note: () => {},
+      annotate: () => {},
+      json: (value: unknown) => void reports.push(value),
+    };
     const check = { ...settings, isExactlyOnce: false, budgetMs: Infinity, commandOf: String };
     expect(await runCheck({ audit, printer, runOnce, commandOf: String }, check)).toBe(status);
     const verdict = status === 0 ? expect.stringMatching(/noBugFound|notTested/) : 'failed';

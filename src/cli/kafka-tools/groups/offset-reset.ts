@@ -1,7 +1,7 @@
 /** `odradek kafka-consumer-groups --reset-offsets`. */
 import type { Admin } from '../../../client/admin/admin.ts';
 import { type Reset, runReset } from '../../groups/group-reset.ts';
-import { printLine } from '../../output.ts';
+import { printData, printLine } from '../../output.ts';
 import { printTable } from '../columns.ts';
 import { type OptionTable, type ToolOptions, UsageError } from '../tool-options.ts';
 
@@ -88,7 +88,7 @@ export function resetOptions(options: ToolOptions): Parameters<typeof runReset>[
 export function printCsv(resets: readonly Reset[], hasSeveralGroups: boolean): void {
   for (const { group, topic, partition, newOffset } of resets) {
     const prefix = hasSeveralGroups ? `${group},` : '';
-    printLine(`${prefix}${topic},${partition},${newOffset}`);
+    printData(`${prefix}${topic},${partition},${newOffset}`);
   }
   printLine('');
 }

@@ -33,7 +33,7 @@ export function checkFailureLines(
   const ending = `In the failed run, ${failureText(red) ?? 'the command succeeded'}`;
   return [
     ...(red.inject === 'badRecord' ? [INSERTED] : []),
-    ...(record === null ? [] : [`The record: ${recordText(record)}`]),
+    ...(record === null ? [] : [`The record: ${reportText(recordText(record))}`]),
     ...(timeline.length === 0 ? [] : ['What the broker saw:', ...indented(timeline)]),
     ...(red.faults.length === 0 ? [] : ['The faults of the failed run:', ...faultLines(red)]),
     output === null

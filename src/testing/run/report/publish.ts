@@ -85,7 +85,7 @@ export async function publish(
   if (junitFile !== null)
     write(junitFile, junitXml(cases, [...details, summary].join('\n'), suite), 'w');
   if (isGitHub) {
-    for (const line of gitHubAnnotations(annotations)) printer.note(line);
+    for (const line of gitHubAnnotations(annotations)) printer.annotate(line);
     const file = process.env['GITHUB_STEP_SUMMARY'];
     if (file) write(file, gitHubSummary(cases, summary, details), 'a');
   }
