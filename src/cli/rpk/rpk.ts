@@ -2,7 +2,7 @@
 import { UserError } from '../../base/user-error.ts';
 import { readLocalBroker } from '../../containers/image/runtime/local-broker.ts';
 import { findBootstrapServers } from '../client-options.ts';
-import { findProjectBroker, surveyProject } from '../default-broker.ts';
+import { findProjectBroker, isBrokerAmbiguous, surveyProject } from '../default-broker.ts';
 import { printNote } from '../output.ts';
 
 type Words = readonly string[];
@@ -51,8 +51,12 @@ export async function runRpk(
   }
   const named = brokers ?? findBootstrapServers(process.env);
   if (named === undefined) await surveyProject();
+  // An admin address needs no choice among the project's brokers.
+  const asksAdmin = command === 'cluster health' && admin !== undefined;
   // The file of a container's broker outlives `start --container` on a host, so the project's broker comes first.
-  const isOfProject = named === undefined && findProjectBroker() !== undefined;
+  const isOfProject =
+    named === undefined &&
+    ((asksAdmin && isBrokerAmbiguous()) || findProjectBroker() !== undefined);
   const local = isOfProject ? undefined : readLocalBroker()?.bootstrapServer;
   const bootstrapServer = named ?? local;
   if (command === 'cluster health') {

@@ -360,3 +360,10 @@ it('the commands of a service keep its default port in a project with several br
     expect(await odradek(line)).toMatchObject({ code: 0, stderr });
   }
 });
+
+it('rpk cluster health asks the named admin server in a project with several brokers', async () => {
+  for (const _ of [1, 2]) await detach('--port 0 --memory');
+  const address = `127.0.0.1:${await freePort()}`;
+  const { stderr } = await odradek(`rpk cluster health -X admin.hosts=${address}`);
+  expect(stderr).toContain(`cannot reach the admin API at ${address}`);
+});
