@@ -52,10 +52,11 @@ export async function runTests({ commit, folder, changed }, scope, pattern, tota
     .filter((file) => !omitted.some((it) => it.file === file && it.title === undefined));
   const titles = omitted.flatMap(({ title }) => title ?? []);
   const anyWording = join(import.meta.dirname, 'any-wording.js');
+  const resetExitCode = join(import.meta.dirname, 'reset-exit-code.js');
   const test = {
     include: files,
     replaced: scope.replaced,
-    setupFiles: REWORDED_RELEASES.includes(commit) ? [anyWording] : [],
+    setupFiles: REWORDED_RELEASES.includes(commit) ? [resetExitCode, anyWording] : [resetExitCode],
   };
   const outcomes = files.length === 0 ? [] : await runVitest(folder, test, titles);
   judge(commit, outcomes, exceptions, totals);
