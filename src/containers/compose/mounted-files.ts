@@ -21,6 +21,7 @@ export class MountedFiles extends MemoryFiles {
   /** The mounted files that have been read. */
   readonly readPaths: Set<string> = new Set();
   hasChangedHostMount: boolean = false;
+  private readonly mountByTarget: ReadonlyMap<string, ComposeMount>;
   /** The mounts, with the innermost first. */
   private readonly sources: readonly (readonly [string, ComposeMount])[];
   private readonly removed: Set<string> = new Set();
@@ -30,6 +31,7 @@ export class MountedFiles extends MemoryFiles {
   constructor(mounts: ReadonlyMap<string, ComposeMount>, shared: SharedFiles = new SharedFiles()) {
     super();
     this.shared = shared;
+    this.mountByTarget = new Map(mounts);
     this.sources = [...mounts].sort(([a], [b]) => b.length - a.length);
   }
 
@@ -115,7 +117,12 @@ export class MountedFiles extends MemoryFiles {
   }
 
   private findMount(path: string): readonly [string, ComposeMount] | undefined {
-    return this.sources.find(([target]) => `${path}/`.startsWith(`${target}/`));
+    for (let end = path.length; end > 0; end = path.lastIndexOf('/', end - 1)) {
+      const target = path.slice(0, end);
+      const mount = this.mountByTarget.get(target);
+      if (mount !== undefined) return [target, mount];
+    }
+    return undefined;
   }
 
   /** Returns an empty text for a file that no other service can mount. */
