@@ -5,6 +5,7 @@
  * produced in between is skipped. No Kafka API reports a consumer's position, so the tracker derives it from the
  * requests and responses of all brokers.
  */
+import { withoutCommands } from '../../base/text/workflow-commands.ts';
 import type { TakenRequest } from '../../broker/server/fault-port.ts';
 import { topicPartitionKey } from '../../client/partition-offsets.ts';
 import { nowMs } from '../../platform/real-time.ts';
@@ -331,7 +332,7 @@ function warnIfSkipped(claim: Claim, partitionKey: string, fetchOffset: number):
   if (readyOffset === null || fetchOffset <= readyOffset || hasCommittedOffset) return;
   claim.readyOffset = null;
   process.emitWarning(
-    `group ${groupId} has skipped offsets ${readyOffset} to ${fetchOffset - 1} of ${partitionKey}, ` +
+    `group ${withoutCommands(groupId)} has skipped offsets ${readyOffset} to ${fetchOffset - 1} of ${partitionKey}, ` +
       'which were produced after ready() returned. ' +
       'Its member seemed to be paused or not to poll, and chose its position later. Set auto.offset.reset=earliest',
     'OdradekWarning',
