@@ -3,6 +3,9 @@
 case ${1-} in
   '' | -* | *=*) exec /etc/kafka/docker/run "$@" ;;
   redpanda | topic | group | cluster) exec odradek rpk "$@" ;;
+  list-topics | create-topic | watch-topic)
+    case ${ODRADEK_REPLACES-} in *debezium/kafka*) exec debezium-command "$@" ;; esac
+    ;;
   # Redpanda's image splits its arguments at spaces.
   'redpanda '*)
     set -f
