@@ -83,8 +83,8 @@ jobs:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
-          # The suite of released commits reads them from the history.
-          fetch-depth: ${{ matrix.stage == 'released' && '0' || '1' }}
+          # These suites read the released commits from the history.
+          fetch-depth: ${{ (matrix.stage == 'released' || matrix.stage == 'image') && '0' || '1' }}
       # .ci/run installs any other version of Node that a stage needs.
       - uses: actions/setup-node@v6
         with:

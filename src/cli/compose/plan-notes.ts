@@ -96,6 +96,7 @@ function warnings(
   const { unread } = restoredConfig(plan, view);
   const problems = [
     view.withheld.length > 0 && `does not get ${view.withheld.join(', ')}`,
+    view.unchangeable.length > 0 && `cannot change the read-only ${view.unchangeable.join(', ')}`,
     unread !== undefined && `does not read ${unread}`,
   ].filter(Boolean);
   if (problems.length === 0) return [];

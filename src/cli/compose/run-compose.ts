@@ -31,7 +31,9 @@ export async function runCompose(words: Words): Promise<void> {
   const asksVersion = hasFlag(options, 'version');
   if (command === '' && !asksVersion) return;
   if (asksVersion || NEEDS_NO_PROJECT.test(command) || hasFlag(commandOptions, 'help'))
-    exitLike(await run([...(await findCompose()), asksVersion ? 'version' : command, ...rest]));
+    exitLike(
+      await run([...(await findCompose()).words, asksVersion ? 'version' : command, ...rest]),
+    );
   const project = openProject(args);
   if (project === null) exitLike(await runWithoutFile(args));
   const directory = openWorkDirectory(process.env);
@@ -42,7 +44,7 @@ async function runWithoutFile(args: ComposeArguments): Promise<ExitStatus> {
   const compose = await findCompose();
   const name = givenName(args);
   const named = name ? [`--project-name=${name}`] : [];
-  const words = [...compose, ...named, ...args.passed, args.command, ...args.rest];
+  const words = [...compose.words, ...named, ...args.passed, args.command, ...args.rest];
   // Compose looks the project up in lower case.
   if (name && entersContainers(args))
     guardEntry(args, await listContainers(name.toLowerCase()), words);

@@ -21,8 +21,8 @@ import {
 } from '../../containers/image/redpanda-options.ts';
 import { ROOT_LOG_LEVEL, rootLogLevel } from '../../containers/image/root-log-level.ts';
 import { commandOutput, containerFiles } from '../../containers/image/runtime/container-system.ts';
-import { discardExpiredRecords } from '../../containers/image/runtime/expired-records.ts';
 import { withImage } from '../../containers/image/runtime/image-plan.ts';
+import { openRecordDirectory } from '../../containers/image/runtime/record-directory.ts';
 import { INIT_SCRIPT } from '../../containers/image/wurstmeister-variables.ts';
 import type { Environment } from '../../platform/config/config-sources.ts';
 import { toUserError } from '../../start/node-config.ts';
@@ -92,7 +92,7 @@ export async function runContainer(
   }
   if (variables[INIT_SCRIPT] && configFile === undefined)
     printWarning(`${INIT_SCRIPT} is ignored: run its commands in the container's command`);
-  discardExpiredRecords(process.env, (text) => printWarning(text, 'note'));
+  const logDir = await openRecordDirectory(process.env, (text) => printWarning(text, 'note'));
   const image = kafkaBroker(
     {
       environment,
@@ -102,7 +102,7 @@ export async function runContainer(
       run: commandOutput,
       warn: printWarning,
     },
-    containerFiles(),
+    containerFiles(logDir),
   );
   const startOptions = withImage<StartOptions>(
     { ...others, isContainer: true, commandLineOverrides: overridesToCheck(options) },
@@ -122,10 +122,15 @@ export async function runContainer(
 function withComposeAdvice(error: unknown): never {
   const replaced = process.env[REPLACES_VARIABLE];
   if (replaced && error instanceof Error)
-    error.message = error.message.replace(
-      /use --memory or a new data directory.*/,
-      `the records are newer than ${replaced}. Go back to the earlier tag, or delete this container's volume`,
-    );
+    error.message = error.message
+      .replace(
+        /use --memory or a new data directory.*/,
+        `the records are newer than ${replaced}. Go back to the earlier tag, or delete this container's volume`,
+      )
+      .replace(
+        /has node\.id=(\d+), but this node's id is \d+$/,
+        "$&. To keep the records, give the service the node id $1 again. Otherwise delete this container's volume",
+      );
   throw error;
 }
 
@@ -206,9 +211,9 @@ async function runService(
 
 /** Implements `rpk redpanda start`: starts a broker with Redpanda's arguments. */
 export async function startAsRedpanda(words: readonly string[]): Promise<void> {
-  discardExpiredRecords(process.env, (text) => printWarning(text, 'note'));
+  const logDir = await openRecordDirectory(process.env, (text) => printWarning(text, 'note'));
   const flags = withRedpandaVariables(words, process.env, printWarning);
-  const options = redpandaOptions(flags, containerFiles(), hostname(), printWarning);
+  const options = redpandaOptions(flags, containerFiles(logDir), hostname(), printWarning);
   warnOfKafkaVariables(process.env, printWarning);
   const topics = await readTopics(undefined, process.env['ODRADEK_TOPICS_FILE'] || undefined);
   await start(

@@ -14,6 +14,7 @@ import { Stack } from '../stack/stack.ts';
 import { clusterKey } from './cluster-topics.ts';
 import { CompletedSetUps } from './completed-set-ups.ts';
 import { brokerDataDirs, createDataDir } from './data-directory.ts';
+import { findUnversionedClusters, separateClustersText } from './debezium-broker.ts';
 import type { ComposeProject } from './file/project.ts';
 import { type HostEndpoint, hostEndpoints, unreachableWarning } from './host-addresses.ts';
 import { SharedFiles } from './mounted-files.ts';
@@ -86,6 +87,10 @@ export class ComposeStack {
     const hasOneBroker = this.services.filter(servesClients).length === 1;
     this.stack = new Stack({ ...settings, isComplete: true, hasOneBroker });
     for (const text of settings.warnings ?? []) this.report(text);
+    for (const it of findUnversionedClusters(this.services.filter(servesClients)))
+      this.report(
+        `${separateClustersText(it)}. For one cluster, give it a tag such as 2.7, and start with --fresh`,
+      );
     this.setUps =
       settings.dataDir === undefined
         ? null

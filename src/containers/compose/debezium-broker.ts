@@ -1,5 +1,6 @@
 /** The broker of debezium/kafka, whose entry script has variables of its own and starts from Kafka's sample configs. */
-import { findImage, type Image, splitReference } from '../image/images.ts';
+import { DEBEZIUM_KAFKA, findImage, type Image, splitReference } from '../image/images.ts';
+import { parseZookeeperConnect } from '../image/server-list.ts';
 import type { ComposeService } from './file/service.ts';
 
 /** The first release of Debezium's image that contains each release of Kafka. */
@@ -20,7 +21,7 @@ const PROTOCOLS = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'].map((it) =>
 
 /** Returns the image with the variables of Apache's image that describe the same broker. */
 export function debeziumBroker(service: ComposeService): Image {
-  const [tag] = /^\d+\.\d+/.exec(splitReference(service.image).tag) ?? [];
+  const tag = versionOf(service);
   const isReached = ([first]: readonly [string, string]): boolean =>
     tag !== undefined && first.localeCompare(tag, 'en', { numeric: true }) <= 0;
   const image = findImage(`apache/kafka:${RELEASES.findLast(isReached)?.[1] ?? 'latest'}`)!;
@@ -28,6 +29,40 @@ export function debeziumBroker(service: ComposeService): Image {
     it === undefined ? [] : [[`KAFKA_${name}`, it] as const],
   );
   return { ...image, name: service.image, vendor: 'debezium', variables: new Map(variables) };
+}
+
+/**
+ * Returns the groups of brokers that share a ZooKeeper, and of which one has Debezium's image without a version. Its older
+ * releases form one cluster there, but the current one ignores ZooKeeper, and Odradek imitates that one.
+ */
+export function findUnversionedClusters<T extends ComposeService>(brokers: readonly T[]): T[][] {
+  const groups = new Map<string, T[]>();
+  for (const broker of brokers) {
+    const { environment, image } = broker;
+    const isDebezium = DEBEZIUM_KAFKA.test(image);
+    if (isDebezium && environment.get('CLUSTER_ID')) continue;
+    const prefixes = isDebezium ? ['KAFKA_', ''] : ['KAFKA_CFG_', 'KAFKA_'];
+    const text = prefixes.map((it) => environment.get(`${it}ZOOKEEPER_CONNECT`)).find(Boolean);
+    if (text === undefined) continue;
+    const { servers, chroot } = parseZookeeperConnect(text);
+    const key = `${servers.map(({ host }) => host).sort()[0]} ${chroot}`;
+    groups.set(key, [...(groups.get(key) ?? []), broker]);
+  }
+  const isUnversioned = (it: T): boolean =>
+    DEBEZIUM_KAFKA.test(it.image) && versionOf(it) === undefined;
+  return [...groups.values()].filter((it) => it.length > 1 && it.some(isUnversioned));
+}
+
+/** Says what Odradek makes of such a group if it runs its brokers. */
+export function separateClustersText(brokers: readonly ComposeService[]): string {
+  return (
+    `${brokers.map(({ name }) => name).join(', ')} share a ZooKeeper, but are not one cluster: ` +
+    "Debezium's image without a version stands for its current release, which ignores ZooKeeper"
+  );
+}
+
+function versionOf({ image }: ComposeService): string | undefined {
+  return /^\d+\.\d+/.exec(splitReference(image).tag)?.[0];
 }
 
 /** The result is the same if the service already has these variables. */

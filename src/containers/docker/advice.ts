@@ -5,28 +5,36 @@
 
 import { join, relative } from 'node:path';
 import { isWithin } from '../../platform/files/path-containment.ts';
-import { pathWord } from '../../platform/process/shell-word.ts';
+import { isRunByNpx } from '../../platform/process/parent-exit.ts';
+import { pathWord, shellWord } from '../../platform/process/shell-word.ts';
+import { SHORT_WAITS_VARIABLE } from '../../start/short-waits.ts';
 import type { ComposeProject } from '../compose/file/project.ts';
 import { entriesOf } from '../image/container-listeners.ts';
+import { ALIASES_VARIABLE } from '../image/image-aliases.ts';
 import { type ComposeArguments, keptServices, ownOptions } from './compose-arguments.ts';
 import type { ProjectContainer } from './docker-cli.ts';
 
 type Words = readonly string[];
 
+const OWN_VARIABLES: Words = [ALIASES_VARIABLE, 'ODRADEK_IMAGE', SHORT_WAITS_VARIABLE];
+
 export class Advice {
   private readonly args: ComposeArguments;
   private readonly project: ComposeProject;
   private readonly compose: Words;
+  private readonly environment: NodeJS.ProcessEnv;
 
-  /** `compose` has the words that start Compose. */
+  /** `compose` has the words that start Compose, and `environment` the variables of the user's command. */
   constructor(
     args: ComposeArguments,
     project: ComposeProject,
     compose: Words = ['docker', 'compose'],
+    environment: NodeJS.ProcessEnv = {},
   ) {
     this.args = args;
     this.project = project;
     this.compose = compose;
+    this.environment = environment;
   }
 
   /** Returns the user's command for plain Compose. */
@@ -54,7 +62,8 @@ export class Advice {
   private own(name: string, added: Words): string {
     // Any `--keep` takes the place of the variable.
     const kept = keptServices(this.args, this.project).flatMap((it) => ['--keep', it]);
-    return commandLine([
+    const line = commandLine([
+      ...(isRunByNpx(this.environment) ? ['npx'] : []),
       'odradek',
       'compose',
       ...ownOptions(this.args).filter(
@@ -64,6 +73,16 @@ export class Advice {
       ...added,
       ...this.command(name),
     ]);
+    return [...this.assignments(), line].join(' ');
+  }
+
+  /** A variable may have been set for one command only. Windows' shells have no such form. */
+  private assignments(): string[] {
+    if (process.platform === 'win32') return [];
+    return OWN_VARIABLES.flatMap((name) => {
+      const value = this.environment[name];
+      return value ? `${name}=${shellWord(value)}` : [];
+    });
   }
 
   private command(name: string): string[] {

@@ -100,6 +100,11 @@ export function startsContainers({ command }: ComposeArguments): boolean {
   return /^(?:up|run|start|restart|scale|watch)$/.test(command);
 }
 
+/** Returns whether the command would not hand a container's anonymous volumes to the container that replaces it. */
+export function dropsAnonymousVolumes({ command }: ComposeArguments): boolean {
+  return /^(?:run|scale)$/.test(command);
+}
+
 export function deletesVolumes({ command, commandOptions }: ComposeArguments): boolean {
   return (
     /^(?:down|rm)$/.test(command) && ['volumes', 'volume'].some((it) => hasFlag(commandOptions, it))

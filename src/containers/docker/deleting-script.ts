@@ -1,4 +1,4 @@
-/** Finds the commands of a service that change a whole directory, such as the `rm -rf` before a broker starts. */
+/** Finds the commands of a service that delete a whole directory, such as the `rm -rf` before a broker starts. */
 import { posix } from 'node:path';
 import { parse } from 'unbash';
 import type { ComposeService } from '../compose/file/service.ts';
@@ -7,18 +7,12 @@ import { scriptText, withVariables } from '../compose/script-text.ts';
 
 const DELETES_TREE =
   /\brm\s+(?:-\S+\s+)*-(?:[a-z]*[rR]|-recursive)[^;&|\n]*|\bfind\s[^;&|\n]*-delete/g;
-const CHANGES_TREE = /\bch(?:own|mod|grp)\s[^;&|\n]*-(?:[a-z]*R|-recursive)[^;&|\n]*/g;
 /** These commands neither fail nor end a script, so the next command always runs. */
 const ALWAYS_SUCCEEDS = /^(?:echo|export|set|sleep|rm -\w*f\w*)(?: |$)/;
 
 /** Returns the directories that the service's scripts may empty. */
 export function deletedTrees(service: ComposeService): string[] {
-  return treesIn(scriptText(service), DELETES_TREE, service);
-}
-
-/** Returns the directories that the service's scripts may empty, or give another owner or mode. */
-export function changedTrees(service: ComposeService): string[] {
-  return [...deletedTrees(service), ...treesIn(scriptText(service), CHANGES_TREE, service)];
+  return treesIn(scriptText(service), service);
 }
 
 /** Returns the directories that the service empties at every start, whatever they hold. */
@@ -28,11 +22,11 @@ export function alwaysDeletedTrees(service: ComposeService): string[] {
     if (line.startsWith('rm ')) lines.push(line);
     if (!ALWAYS_SUCCEEDS.test(line)) break;
   }
-  return treesIn(lines.join('\n'), DELETES_TREE, service);
+  return treesIn(lines.join('\n'), service);
 }
 
-function treesIn(text: string, pattern: RegExp, service: ComposeService): string[] {
-  const words = (withVariables(text, service).match(pattern) ?? []).join(' ').split(/\s+/);
+function treesIn(text: string, service: ComposeService): string[] {
+  const words = (withVariables(text, service).match(DELETES_TREE) ?? []).join(' ').split(/\s+/);
   return words
     .map((it) => it.replace(/["']/g, ''))
     .filter((it) => it.startsWith('/'))

@@ -2,6 +2,12 @@
 
 import { UserError } from '../../base/user-error.ts';
 import { outputOf } from '../../platform/process/child-process.ts';
+import {
+  GENERATION_LABELS,
+  type Generation,
+  parseGeneration,
+  REPLACES_LABEL,
+} from './container-labels.ts';
 
 /** The oldest release that is tested. Those before 2.24.4 cannot read `!override` in the generated file. */
 const OLDEST_COMPOSE = [2, 26] as const;
@@ -10,20 +16,15 @@ const ARCHITECTURES: ReadonlyMap<string, NodeJS.Architecture> = new Map([
   ['linux/amd64', 'x64'],
   ['linux/arm64', 'arm64'],
 ]);
-/** The label of the containers that run Odradek in place of another image, which is the label's value. */
-export const REPLACES_LABEL = 'odradek.replaces';
-export const GENERATION_LABEL = 'odradek.generation';
-export const DEFINITION_LABEL = 'odradek.definition';
 
 /** The platform of the daemon, which need not be the host's. */
 export type Platform = { readonly name: string; readonly architecture: NodeJS.Architecture };
 
-/** The labels by which record-generations.ts decides whether a new container keeps the records. */
-export type Generation = {
-  /** Empty until the records are discarded for the first time. */
-  readonly id: string;
-  /** Compose's hash of the service in the user's own files. Empty if it is unknown. */
-  readonly definition: string;
+export type Compose = {
+  /** The words that start Compose. */
+  readonly words: readonly string[];
+  /** As Compose prints it. Some distributions build every release with the version `dev`. */
+  readonly version: string;
 };
 
 export type ProjectContainer = {
@@ -40,20 +41,22 @@ export type ProjectContainer = {
   readonly generation?: Generation;
 };
 
+/** `type` is Docker's, such as `bind` or `tmpfs`, or `anonymous` for a volume without a name. */
+export type ContainerMount = { readonly type: string; readonly target: string };
+
 type Result =
   | { readonly output: string }
   | { readonly failure: string; readonly isMissing: boolean };
 
-/** Returns the words that start Compose: the plug-in, or else the separate program. */
-export async function findCompose(): Promise<string[]> {
+/** Finds the plug-in, or else the separate program. */
+export async function findCompose(): Promise<Compose> {
   for (const words of [['docker', 'compose'], ['docker-compose']]) {
     const result = await capture([...words, 'version', '--short']);
     if (!('output' in result)) continue;
-    // Some distributions build it with the version `dev`.
     const [found, major, minor] = /(\d+)\.(\d+)\S*/.exec(result.output) ?? [];
     if ((Number(major) - OLDEST_COMPOSE[0] || Number(minor) - OLDEST_COMPOSE[1]) < 0)
       throw needsCompose(`${words.join(' ')} is version ${found}`);
-    return words;
+    return { words, version: result.output.trim() };
   }
   throw needsCompose('neither docker compose nor docker-compose was found');
 }
@@ -74,8 +77,10 @@ export async function hasImage(name: string): Promise<boolean> {
 /** Returns the running and the stopped containers of a project. */
 export async function listContainers(project: string): Promise<ProjectContainer[]> {
   const labels = [
-    ...['com.docker.compose.service', REPLACES_LABEL, 'com.docker.compose.oneoff'],
-    ...[GENERATION_LABEL, DEFINITION_LABEL],
+    'com.docker.compose.service',
+    REPLACES_LABEL,
+    'com.docker.compose.oneoff',
+    ...GENERATION_LABELS,
   ].map((it) => `{{.Label "${it}"}}`);
   const format = ['{{.Names}}', '{{.Image}}', '{{.State}}', ...labels].join('\t');
   const filter = `label=com.docker.compose.project=${project}`;
@@ -83,11 +88,26 @@ export async function listContainers(project: string): Promise<ProjectContainer[
   return (lines ?? []).map((line) => {
     const [name = '', image = '', state = '', service = '', replaces = '', ...others] =
       line.split('\t');
-    const [oneOff, id = '', definition = ''] = others;
+    const [oneOff, ...generation] = others;
     const isRunning = /^(?:running|paused|restarting)$/.test(state);
     const facts = { isOurs: replaces !== '', isRunning, isOneOff: oneOff === 'True' };
-    return { name, image, service, replaces, ...facts, generation: { id, definition } };
+    return { name, image, service, replaces, ...facts, generation: parseGeneration(generation) };
   });
+}
+
+export async function listMounts(container: string): Promise<ContainerMount[]> {
+  const output = await ask('container', 'inspect', '--format', '{{json .Mounts}}', container);
+  const mounts: { Type: string; Name?: string; Destination: string }[] = JSON.parse(output) ?? [];
+  return mounts.map(({ Type, Name = '', Destination }) => ({
+    type: /^[\da-f]{64}$/.test(Name) ? 'anonymous' : Type,
+    target: Destination,
+  }));
+}
+
+/** Stops and removes a container, and leaves its volumes. */
+export async function removeContainer({ name, isRunning }: ProjectContainer): Promise<void> {
+  if (isRunning) await ask('stop', name);
+  await ask('rm', '--force', name);
 }
 
 /** Returns the Compose files of all containers, as Docker prints them. */

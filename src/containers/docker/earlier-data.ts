@@ -21,12 +21,22 @@ export function hasEarlierData(
   containers: readonly ProjectContainer[],
   volumes: readonly string[],
 ): boolean {
-  const own = containers.filter((it) => it.service === plan.name);
-  if (own.some((it) => !it.isOurs)) return true;
-  if (own.length > 0 || volumes.includes(ownVolumeName(project, plan))) return false;
+  if (containers.some((it) => it.service === plan.name && !it.isOurs)) return true;
+  if (hasRunAsOdradek(plan, project, containers, volumes)) return false;
   const { mounts, hostDirectories } = plan.replacement!.data;
   const names = [...mounts.values()].map((it) => project.volumes.get(sourceOf(it))?.name);
   return volumes.some((it) => names.includes(it)) || hostDirectories.some(mayHoldData);
+}
+
+export function hasRunAsOdradek(
+  plan: ServicePlan,
+  project: ComposeProject,
+  containers: readonly ProjectContainer[],
+  volumes: readonly string[],
+): boolean {
+  const own = containers.filter((it) => it.service === plan.name);
+  if (own.length > 0) return own.every((it) => it.isOurs);
+  return volumes.includes(ownVolumeName(project, plan));
 }
 
 function mayHoldData(directory: string): boolean {

@@ -6,20 +6,16 @@ import { isWithin } from '../../platform/files/path-containment.ts';
 import type { ComposeMount } from '../compose/file/service.ts';
 import { repositoryOf, TOOLBOX_IMAGE } from '../compose/roles.ts';
 import { scriptText } from '../compose/script-text.ts';
-import { changedTrees } from './deleting-script.ts';
 import { IMAGE_VOLUME, isBelow, sourceOf, ZOOKEEPER_DATA } from './kafka-data.ts';
-import { isOtherFile, otherEntries } from './other-entries.ts';
+import { isOtherFile } from './other-entries.ts';
 import type { ServicePlan } from './project-plan.ts';
+import { type RestoredEntries, restoreEntries } from './restored-entries.ts';
 
 type Mounts = ReadonlyMap<string, ComposeMount>;
 
-export type DataAccess = {
+export type DataAccess = RestoredEntries & {
   /** The mounts that an empty `tmpfs` replaces, by their target. */
   readonly hidden: Mounts;
-  /** The host's path for each entry of those mounts that is no data, and is mounted again, read-only. */
-  readonly restored: ReadonlyMap<string, string>;
-  /** The paths that are no data, but cannot be mounted again. */
-  readonly withheld: readonly string[];
   /** The targets at which the service still reaches the data. */
   readonly exposed: readonly string[];
 };
@@ -34,7 +30,7 @@ export function dataAccessOf(
     plan.role === 'set-up' || (plan.part !== 'broker' && TOOLBOX_IMAGE.test(repositoryOf(plan)));
   const reached = dataMounts(plan, plans);
   if (plan.replacement === undefined && !isHelper)
-    return { hidden: new Map(), restored: new Map(), withheld: [], exposed: [...reached.keys()] };
+    return { hidden: new Map(), exposed: [...reached.keys()], ...restore(plan, new Map(), plans) };
   // A broker that mounts the whole project shares it with services that only need their scripts.
   const isProject = (source: string): boolean =>
     isAbsolute(source) && isWithin(source, projectDirectory);
@@ -99,26 +95,17 @@ function restore(
   plan: ServicePlan,
   hidden: Mounts,
   plans: readonly ServicePlan[],
-): Pick<DataAccess, 'restored' | 'withheld'> {
-  const restored = new Map<string, string>();
-  const withheld: string[] = [];
-  if (hidden.size === 0) return { restored, withheld };
+): RestoredEntries {
   const own = plan.replacement === undefined ? [] : [IMAGE_VOLUME];
   const covered = [...plan.mounts.keys(), ...plan.tmpfs, ...hidden.keys(), ...own];
-  const [script, changed] = [scriptText(plan), changedTrees(plan)];
-  for (const [target, mount] of hidden) {
-    if (!('path' in mount)) {
-      withheld.push(...namedInVolume(plan, target, sourceOf(mount), plans));
-      continue;
-    }
-    for (const [inner, path] of otherEntries(target, mount.path, dataDirectories(plans), covered)) {
-      // A `chown -R` would fail on a read-only entry.
-      const isInTheWay = changed.some((it) => isBelow(inner, it)) && !script.includes(inner);
-      if (path === null || isInTheWay) withheld.push(inner);
-      else restored.set(inner, path);
-    }
-  }
-  return { restored, withheld };
+  const binds = [...hidden].flatMap(([target, it]) =>
+    'path' in it ? { target, source: it.path } : [],
+  );
+  const entries = restoreEntries(plan, binds, dataDirectories(plans), covered);
+  const inVolumes = [...hidden].flatMap(([target, it]) =>
+    'path' in it ? [] : namedInVolume(plan, target, sourceOf(it), plans),
+  );
+  return { ...entries, withheld: [...entries.withheld, ...inVolumes] };
 }
 
 /** A volume cannot be listed, so this returns the paths beside its data that the service's variables and scripts name. */

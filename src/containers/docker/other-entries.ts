@@ -18,6 +18,16 @@ const DATA_DIRECTORY = anyOf(
   /(?:^|-)\d+(?:\.\w+-(?:delete|future|stray))?$/,
   /^(?:\.|kafka|redpanda|remote-log|cloud_storage|crash_reports|datalake|debug-bundle|coprocessor)/,
 );
+const SERVER_FILE =
+  /^(?:\.lock|\.kafka_cleanshutdown|myid|partition\.metadata|\d{20}\..*|.*checkpoint)$/;
+
+/** A path in the container, and the host's path that is mounted there. */
+export type BindMount = { readonly target: string; readonly source: string };
+
+export type OtherEntry = BindMount & {
+  /** Only a plain entry is safe to mount. A symbolic link, for example, is unmountable because it could lead to the data. */
+  readonly kind: 'plain' | 'unmountable' | 'named like data';
+};
 
 /** Returns whether a mount's source is a single file that no server has written. */
 export function isOtherFile(path: string): boolean {
@@ -29,36 +39,49 @@ export function isOtherFile(path: string): boolean {
 }
 
 /**
- * Returns each entry of `source` that holds no data, by its path below `target`. Its path on the host is null if it cannot be
- * mounted safely, as a symbolic link, which could lead to the data.
+ * Returns the entries of a bind mount that may hold no data.
  *
  * @param directories The known data directories of the host.
  * @param covered The container's other mount points.
  */
 export function otherEntries(
-  target: string,
-  source: string,
+  mount: BindMount,
   directories: readonly string[],
   covered: readonly string[],
-): [string, string | null][] {
-  const isKnown = directories.some((it) => isWithin(it, source));
-  const entries = listing(source);
-  if (entries === null) return isKnown ? [] : [[target, null]];
+): OtherEntry[] {
+  const isKnown = directories.some((it) => isWithin(it, mount.source));
+  const entries = listing(mount.source);
+  if (entries === null) return isKnown ? [] : [{ ...mount, kind: 'unmountable' }];
   const holdsData = isKnown || hasMarker(entries);
-  return entries.flatMap((entry): [string, string | null][] => {
-    const [inner, path] = [posix.join(target, entry.name), join(source, entry.name)];
-    const isData = holdsData && (entry.isFile() ? DATA_FILE : DATA_DIRECTORY).test(entry.name);
-    if (isData || NEVER_NEEDED.test(entry.name) || covered.includes(inner)) return [];
-    if (!entry.isDirectory()) return [[inner, entry.isFile() ? path : null]];
-    const children = listing(path);
+  return entries.flatMap((entry): OtherEntry | OtherEntry[] => {
+    const { name } = entry;
+    const [target, source] = [posix.join(mount.target, name), join(mount.source, name)];
+    if (covered.includes(target)) return [];
+    const isData = holdsData && (entry.isFile() ? DATA_FILE : DATA_DIRECTORY).test(name);
+    if (isData || NEVER_NEEDED.test(name))
+      return isOfServer(source, directories) ? [] : { target, source, kind: 'named like data' };
+    // Node puts U+FFFD in place of the bytes of a name that are not UTF-8.
+    if (name.includes('\ufffd') || !(entry.isFile() || entry.isDirectory()))
+      return { target, source, kind: 'unmountable' };
+    if (entry.isFile()) return { target, source, kind: 'plain' };
+    const children = listing(source);
     // Docker cannot create a mount point inside a read-only mount.
     const isMixed =
       children === null ||
       hasMarker(children) ||
-      directories.some((it) => isWithin(path, it)) ||
-      covered.some((it) => isBelow(it, inner));
-    return isMixed ? otherEntries(inner, path, directories, covered) : [[inner, path]];
+      directories.some((it) => isWithin(source, it)) ||
+      covered.some((it) => isBelow(it, target));
+    return isMixed
+      ? otherEntries({ target, source }, directories, covered)
+      : { target, source, kind: 'plain' };
   });
+}
+
+/** Returns whether a server has certainly written an entry, which its name alone does not prove for `access.log` or `batch-1`. */
+function isOfServer(path: string, directories: readonly string[]): boolean {
+  const isServers = (name: string): boolean => DATA_MARKER.test(name) || SERVER_FILE.test(name);
+  if (isServers(basename(path)) || directories.some((it) => isWithin(path, it))) return true;
+  return listing(path)?.some(({ name }) => isServers(name)) ?? true;
 }
 
 function hasMarker(entries: readonly Dirent[]): boolean {

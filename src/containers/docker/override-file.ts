@@ -1,6 +1,7 @@
 /**
  * Writes the Compose file that puts Odradek's image into a project. Compose merges mounts by their target, so an empty
- * `tmpfs` takes the place of each mount with Kafka's data. A recreated container inherits no `tmpfs`, in either direction.
+ * `tmpfs` takes the place of each mount with Kafka's data. Real Kafka's container cannot inherit a `tmpfs`. recreation.ts guards
+ * the other direction.
  */
 
 import { join, posix } from 'node:path';
@@ -9,13 +10,12 @@ import type { ComposeProject } from '../compose/file/project.ts';
 import { imageOf } from '../compose/service-image.ts';
 import { MOUNTED_CONFIGS } from '../image/container-options.ts';
 import { REPLACES_VARIABLE } from '../image/images.ts';
-import { GENERATION_VARIABLE, VOLATILE_VARIABLE } from '../image/runtime/expired-records.ts';
 import {
-  DEFINITION_LABEL,
-  GENERATION_LABEL,
-  type Generation,
-  REPLACES_LABEL,
-} from './docker-cli.ts';
+  GENERATION_VARIABLE,
+  LOG_DIR_VARIABLE,
+  VOLATILE_VARIABLE,
+} from '../image/runtime/record-directory.ts';
+import { type Generation, generationLabels, REPLACES_LABEL } from './container-labels.ts';
 import { type DataAccess, dataAccessOf, dataSources } from './hidden-data.ts';
 import { IMAGE_VOLUME, isBelow, likelyDataVolumes } from './kafka-data.ts';
 import type { ServicePlan } from './project-plan.ts';
@@ -48,19 +48,21 @@ export function overrideFileText(
 ): string {
   const services = plans.flatMap((plan) => {
     const view = dataAccessOf(plan, plans, settings.projectDirectory);
-    const fields =
+    const base =
       plan.replacement === undefined
         ? {
             ...(settings.pullPolicy !== undefined && { pull_policy: settings.pullPolicy }),
             ...(view.hidden.size > 0 && { volumes: mountsFor(plan, view) }),
           }
         : replacedFields(plan, plan.replacement, view, settings);
+    // Unlike a volume of that type, this field never inherits the mount that an earlier container had at its path.
+    const fields = { ...base, ...(view.emptied.length > 0 && { tmpfs: view.emptied }) };
     // Compose would build a declared image under the name of Odradek's.
     const built = plan.replacement && plan.declaredImage ? ['build'] : [];
     const removed = [...built, ...(plan.replacement?.removed ?? [])];
     const reset = removed.map((it) => `"${it}": !reset null,`).join('');
     const text = `${JSON.stringify(plan.name)}: {${reset}${JSON.stringify(fields).slice(1)}`;
-    return Object.keys(fields).length === 0 ? [] : [text.split('$').join('$$')];
+    return Object.keys(fields).length === 0 ? [] : [escaped(text)];
   });
   // Compose never deletes an external volume.
   const own = (plan: ServicePlan): string =>
@@ -130,17 +132,11 @@ function replacedFields(
     image,
     platform,
     pull_policy: isPulled ? (pullPolicy ?? 'missing') : 'never',
-    labels: {
-      [REPLACES_LABEL]: plan.image,
-      ...(generation && {
-        [GENERATION_LABEL]: generation.id,
-        [DEFINITION_LABEL]: generation.definition,
-      }),
-    },
+    labels: { [REPLACES_LABEL]: plan.image, ...(generation && generationLabels(generation)) },
     environment: {
       ...variables,
       [REPLACES_VARIABLE]: plan.image,
-      ...(isBroker && { ODRADEK_LOG_DIR: `${OWN_VOLUME}/data` }),
+      ...(isBroker && { [LOG_DIR_VARIABLE]: `${OWN_VOLUME}/data` }),
       ...(isBroker && shortWaits !== undefined && { [SHORT_WAITS_VARIABLE]: String(shortWaits) }),
       ...(generation?.id && { [GENERATION_VARIABLE]: generation.id }),
       ...(data.lostAt === 'start' && { [VOLATILE_VARIABLE]: 'true' }),
@@ -154,25 +150,40 @@ function replacedFields(
   };
 }
 
-function mountsFor(plan: ServicePlan, view: DataAccess): object[] {
+/** Returns the host's path for each read-only mount that the generated file adds to a service. */
+export function restoredMounts(plan: ServicePlan, view: DataAccess): Map<string, string> {
   const { read = '' } = restoredConfig(plan, view);
-  const config = [...view.restored].flatMap(([target, path]) =>
+  const config = [...view.restored].flatMap(([target, path]): [string, string][] =>
     isBelow(read, target)
       ? [[`${MOUNTED_CONFIGS}/server.properties`, join(path, posix.relative(target, read))]]
       : [],
   );
+  return new Map([...view.restored, ...config]);
+}
+
+function mountsFor(plan: ServicePlan, view: DataAccess): object[] {
   return [
     ...[...view.hidden.keys()].map((it) => ({
       type: 'tmpfs',
       target: plan.writtenTargets.get(it) ?? it,
     })),
-    ...[...view.restored, ...config].map(([target, source]) => ({
+    ...[...restoredMounts(plan, view)].map(([target, source]) => ({
       type: 'bind',
       source,
       target,
       read_only: true,
+      // Otherwise Compose passes `SOURCE:TARGET`, which cannot hold a colon, and Docker creates a missing source at each start.
+      bind: { create_host_path: false },
     })),
   ];
+}
+
+/** Compose expands `$`, and YAML allows fewer characters in a string than JSON. */
+function escaped(json: string): string {
+  const code = (it: string): string => it.charCodeAt(0).toString(16).padStart(4, '0');
+  return json.replace(/[$\x7f-\x9f\u2028\u2029\ufeff\ufffe\uffff]/g, (it) =>
+    it === '$' ? '$$' : `\\u${code(it)}`,
+  );
 }
 
 function ownVolumeOf({ name }: ServicePlan): string {

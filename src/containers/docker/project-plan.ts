@@ -39,12 +39,15 @@ const REGISTRY_BROKERS = 'SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS';
 const OTHER_DATABASE =
   /(?:^|\/|example-)(?:mongo(?:db)?|mssql|azure-sql-edge|oracle|db2|cassandra|informix|vitess)\b/;
 
-/** Plans the services of all profiles, because a command that names a service also starts one of an inactive profile. */
+/**
+ * Plans the services of all profiles, because a command that names a service also starts one of an inactive profile.
+ * `reasonsToKeep` has the services that keep their image because of what the daemon holds.
+ */
 export function planProject(
   project: ComposeProject,
   kept: readonly string[],
   contents: ImageContents,
-  withEarlierData: readonly string[] = [],
+  reasonsToKeep: ReadonlyMap<string, string> = new Map(),
 ): ServicePlan[] {
   const all = assignRoles(
     [...project.services, ...project.inactive].map(withImageDefaults),
@@ -60,9 +63,11 @@ export function planProject(
   for (const [service, part] of parts) {
     if (part === null) continue;
     if (kept.includes(service.name)) outcomes.set(service, '--keep or ODRADEK_KEEP names it');
-    else if (withEarlierData.includes(service.name))
-      outcomes.set(service, 'the project has a container or data of that image');
-    else outcomes.set(service, planReplacement(service, part, contents));
+    else
+      outcomes.set(
+        service,
+        reasonsToKeep.get(service.name) ?? planReplacement(service, part, contents),
+      );
   }
   new StackPlan(all, parts, outcomes).settle();
   return all.map((service) => {

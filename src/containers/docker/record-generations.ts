@@ -3,33 +3,80 @@
  * inherits, so that they survive a new version of Odradek. A container that Compose would also have recreated for Kafka's image
  * gets a new generation, and its broker then discards the older records. In doubt, the generation stays.
  */
-import { randomUUID } from 'node:crypto';
-import { type ComposeArguments, hasFlag } from './compose-arguments.ts';
-import type { Generation, ProjectContainer } from './docker-cli.ts';
+import { createHash, randomUUID } from 'node:crypto';
+import type { ComposeProject } from '../compose/file/project.ts';
+import { zookeeperConnectOf } from './clusters.ts';
+import { type ComposeArguments, dropsAnonymousVolumes, hasFlag } from './compose-arguments.ts';
+import { type Definition, type Generation, NO_DEFINITION } from './container-labels.ts';
+import type { ProjectContainer } from './docker-cli.ts';
 import type { ServicePlan } from './project-plan.ts';
 
-export function hasGenerations({ replacement }: ServicePlan): boolean {
-  return replacement?.data.lostAt !== undefined;
+export type NextGeneration = {
+  readonly generation: Generation;
+  /** What the user must be told if the command recreates the container. Each completes "the broker …". */
+  readonly notice?: string | undefined;
+};
+
+const UNKNOWN_CHANGE =
+  'keeps its records, because another version of Compose or Odradek has created its container. ' +
+  "If you have changed its service since, Kafka's would be gone";
+
+/** The volume of a broker with ZooKeeper also holds the topics, configs and ACLs that ZooKeeper would keep. */
+export function hasGenerations(plan: ServicePlan): boolean {
+  const data = plan.replacement?.data;
+  if (plan.part !== 'broker' || data === undefined || zookeeperConnectOf(plan) !== '') return false;
+  return data.lostAt !== undefined || !data.survivesDown;
 }
 
-/** `definitions` has today's hash of each service. */
+/** `hash` is Compose's hash of the service, and `composeVersion` the version that has computed it. */
+export function definitionOf(
+  project: ComposeProject,
+  service: string,
+  hash: string,
+  composeVersion: string,
+): Definition {
+  const source = createHash('sha256').update(project.sourceText(service)).digest('hex');
+  return { hash, composeVersion, source };
+}
+
+/** `definition` is today's. Without one, the container keeps its labels, so a later command still sees a change. */
 export function nextGeneration(
   plan: ServicePlan,
   args: ComposeArguments,
   containers: readonly ProjectContainer[],
-  definitions: ReadonlyMap<string, string>,
-): Generation {
+  definition: Definition | undefined,
+): NextGeneration {
   const old = containers.find((it) => it.service === plan.name && it.isOurs && !it.isOneOff);
-  const before = old?.generation ?? { id: '', definition: '' };
-  const definition = definitions.get(plan.name) ?? before.definition;
-  const hasChanged =
-    before.definition === ''
-      ? old?.replaces !== undefined && old.replaces !== plan.image
-      : before.definition !== definition;
+  const before = old?.generation ?? { id: '', definition: NO_DEFINITION };
+  const generation = { id: before.id, definition: definition ?? before.definition };
+  const renewed = { ...generation, id: randomUUID() };
   // Only a named volume still has records if there is no container.
-  const isNew =
-    old === undefined ? plan.replacement?.data.survivesDown : hasChanged || isForced(plan, args);
-  return { id: isNew ? randomUUID() : before.id, definition };
+  if (old === undefined)
+    return { generation: plan.replacement?.data.survivesDown ? renewed : generation };
+  // Kafka's data may lie in an anonymous volume.
+  if (plan.replacement?.data.lostAt === undefined && !dropsAnonymousVolumes(args))
+    return { generation };
+  const lost = (reason: string): NextGeneration => ({
+    generation: renewed,
+    notice: `loses its records, as Kafka would, because ${reason}`,
+  });
+  if (isForced(plan, args)) return lost('its container is recreated');
+  if (definition === undefined || definition.hash === before.definition.hash) return { generation };
+  if (isComparable(before.definition, definition))
+    return before.definition.source === definition.source
+      ? { generation }
+      : lost('its service has changed');
+  if (old.replaces !== undefined && old.replaces !== plan.image)
+    return lost('its image has changed');
+  return { generation, notice: before.definition.hash === '' ? undefined : UNKNOWN_CHANGE };
+}
+
+/**
+ * Versions of Compose hash the same service differently, and some builds all have the version `dev`. A service has therefore
+ * changed only if Odradek's own hash of its source has changed too.
+ */
+function isComparable(before: Definition, now: Definition): boolean {
+  return before.source !== '' && before.composeVersion === now.composeVersion;
 }
 
 function isForced({ name }: ServicePlan, { services, commandOptions }: ComposeArguments): boolean {

@@ -6,6 +6,7 @@ import type { PlannedService } from '../compose/roles.ts';
 import { imageOf } from '../compose/service-image.ts';
 import { entriesOf } from '../image/container-listeners.ts';
 import { containerRole, serviceVariables } from '../image/container-role.ts';
+import { debeziumExtensions } from '../image/entry/foreign-variables.ts';
 import {
   commandOf,
   DEBEZIUM_KAFKA,
@@ -108,7 +109,8 @@ function replace(
     .map((it) => check.findMissing(it))
     .find((it) => it !== undefined);
   if (missing !== undefined) return `it runs ${missing}, which Odradek's image cannot run`;
-  const obstacle = part === 'set-up' ? undefined : findObstacle(service, part, check.commands);
+  const obstacle =
+    part === 'set-up' ? undefined : findObstacle(service, part, image, check.commands);
   if (obstacle !== undefined) return obstacle;
   const unchecked = new ProgramCheck(service, contents).findMissing(service.healthCheck);
   const createsTopics = /--create|topic create/.test(service.healthCheck.join(' '));
@@ -168,6 +170,7 @@ function variableCommands({ environment, role }: PlannedService): Words[] {
 function findObstacle(
   service: PlannedService,
   part: KafkaPart,
+  image: Image,
   commands: readonly Words[],
 ): string | undefined {
   const files = new MountedFiles(service.mounts);
@@ -180,6 +183,8 @@ function findObstacle(
   if (variable !== undefined) return `${variable} names a Java class`;
   if (service.environment.get(INIT_SCRIPT)) return `it has a ${INIT_SCRIPT}`;
   if (part === 'broker') return findRedpandaObstacle(service, commands, files);
+  const [extension] = debeziumExtensions(image, Object.fromEntries(service.environment));
+  if (extension !== undefined) return `${extension[0]} adds ${extension[1]}`;
   const plugins = entriesOf(
     `${PLUGIN_DIRS},${service.environment.get('CONNECT_PLUGIN_PATH') ?? ''}`,
   );

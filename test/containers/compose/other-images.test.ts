@@ -1,5 +1,6 @@
 /** Tests Debezium's broker image, and the images that a user declares. */
 import { expect, it } from 'vitest';
+import { findUnversionedClusters } from '../../../src/containers/compose/debezium-broker.ts';
 import { planServices } from '../../../src/containers/compose/roles.ts';
 import { plan } from '../docker/planned-project.ts';
 
@@ -35,6 +36,33 @@ it("joins Debezium's brokers that share a ZooKeeper, and hides /kafka/data", () 
   expect(merged('b').mounts.get('/kafka/data')).toEqual({ volume: '' });
   expect(merged('b').mounts.get('/var/lib/odradek')).toEqual({ volume: 'odradek-b' });
 });
+
+it.each<[string, object, object, string[]]>([
+  [DEBEZIUM, {}, {}, ['a', 'b']],
+  [`${DEBEZIUM}:latest`, { image: `${DEBEZIUM}:2.7` }, {}, ['a', 'b']],
+  [
+    DEBEZIUM,
+    { image: 'confluentinc/cp-kafka:7.6.0' },
+    { KAFKA_ZOOKEEPER_CONNECT: 'keeper' },
+    ['a', 'b'],
+  ],
+  [`${DEBEZIUM}:2.7`, {}, {}, []],
+  [DEBEZIUM, {}, { ZOOKEEPER_CONNECT: 'other:2181' }, []],
+  [DEBEZIUM, {}, { ZOOKEEPER_CONNECT: 'keeper:2181/second' }, []],
+  [DEBEZIUM, {}, { CLUSTER_ID: '4L6g3nShT-eMCtK--X86sw' }, []],
+])(
+  '%s and a broker with %j and %j may or may not be one cluster: %j',
+  (image, fields, variables, expected) => {
+    const environment = { ZOOKEEPER_CONNECT: 'keeper:2181' };
+    const { plans } = plan({
+      a: { image, environment },
+      b: { image, ...fields, environment: { ...environment, ...variables } },
+    });
+    expect(findUnversionedClusters(plans).flatMap((it) => it.map(({ name }) => name))).toEqual(
+      expected,
+    );
+  },
+);
 
 it("does not take Debezium's topic watcher for a broker", () => {
   const watcher = { image: DEBEZIUM, command: 'watch-topic -a orders' };

@@ -249,3 +249,27 @@ it.each([
   }).start();
   expect(await produce()).toBe('0');
 });
+
+it.each([
+  ['debezium/kafka', 1],
+  ['debezium/kafka:2.7', 0],
+])(
+  'two brokers of %s with one ZooKeeper get %i warnings that they are not one cluster',
+  async (image, count) => {
+    const broker = (id: number, published: number | undefined): object => ({
+      image,
+      ports: [`${published}:9092`],
+      environment: {
+        ZOOKEEPER_CONNECT: 'zookeeper:2181',
+        BROKER_ID: id,
+        ADVERTISED_HOST_NAME: 'localhost',
+        ADVERTISED_PORT: published,
+      },
+    });
+    const { warnings = [] } = await stackOf({
+      a: broker(1, port),
+      b: broker(2, otherPort),
+    }).start();
+    expect(warnings.filter((it) => it.includes('are not one cluster'))).toHaveLength(count);
+  },
+);

@@ -15,6 +15,9 @@ type Docker = {
   readonly isFileInvalid?: boolean;
   readonly dotEnv?: string;
   readonly isPodman?: boolean;
+  readonly services?: object;
+  /** The targets of the bind mounts of each container. */
+  readonly binds?: readonly string[];
 };
 type Outcome = { commands: string[]; generated: string; error: string };
 
@@ -31,7 +34,9 @@ afterEach(() => {
   syncBuiltinESMExports();
 });
 
-function answerTo(args: readonly string[], { stopped = '', isPodman }: Docker): string {
+function answerTo(args: readonly string[], { stopped = '', isPodman, binds = [] }: Docker): string {
+  if (args[0] === 'container')
+    return JSON.stringify(binds.map((it) => ({ Type: 'bind', Destination: it })));
   if (args[0] === '--version' && isPodman) return 'podman version 4.3.1\n';
   if (args[0] === 'compose') return '2.40.0\n';
   if (args[0] === 'version') return 'linux/amd64\n';
@@ -45,15 +50,17 @@ function answerTo(args: readonly string[], { stopped = '', isPodman }: Docker): 
 async function compose(line: string, docker: Docker = {}): Promise<Outcome> {
   const directory = temporaryDirectory('project');
   const file = join(directory, 'compose.yaml');
-  writeFileSync(file, JSON.stringify({ services: SERVICES }));
+  writeFileSync(file, JSON.stringify({ services: docker.services ?? SERVICES }));
   writeFileSync(join(directory, '.env'), docker.dotEnv ?? '');
   const outcome: Outcome = { commands: [], generated: '', error: '' };
-  const execFile = (_: string, args: string[], __: object, done: (...all: unknown[]) => void) =>
+  const execFile = (_: string, args: string[], __: object, done: (...all: unknown[]) => void) => {
+    if (/^(?:stop|rm)$/.test(args[0]!)) outcome.commands.push(`docker ${args.join(' ')}`);
     done(
       docker.isPodman && args[0] === 'version' ? new Error('template') : null,
       answerTo(args, docker),
       '',
     );
+  };
   const spawn = (_: string, args: string[]): EventEmitter => {
     const [, project, ...others] = args.filter((it) => !it.startsWith('--env-file='));
     const [own, generated = '', ...command] = others;
@@ -171,6 +178,133 @@ it.each<[string, Docker, string | undefined]>([
     expect(/"ODRADEK_SHORT_WAITS":"(\w+)"/.exec(generated)?.[1]).toBe(value);
   },
 );
+
+const WITH_TESTS = {
+  kafka: { image: 'confluentinc/cp-kafka' },
+  tests: { image: 'node', depends_on: ['kafka'] },
+  db: { image: 'postgres' },
+};
+const RUNNING = OURS.replace('exited', 'running');
+const UP = 'up --remove-orphans=false';
+
+it.each<[string, Docker, string[]]>([
+  ['run --rm tests', { stopped: OURS }, [`${UP} --no-start kafka`, 'run --rm tests']],
+  [
+    'run -q --build tests',
+    { stopped: OURS },
+    [`--progress=quiet ${UP} --no-start --build kafka`, 'run -q --build tests'],
+  ],
+  [
+    'run --dry-run tests',
+    { stopped: OURS },
+    [`${UP} --dry-run --no-start kafka`, 'run --dry-run tests'],
+  ],
+  [
+    'run --later tests',
+    { stopped: RUNNING },
+    [`${UP} --no-start kafka`, 'start kafka', 'run --later tests'],
+  ],
+  [
+    'scale tests=2 db=0',
+    { stopped: OURS },
+    [`${UP} --detach --scale=tests=2 --scale=db=0 tests db`],
+  ],
+  [
+    'scale --no-deps kafka=1',
+    { stopped: OURS },
+    [`${UP} --detach --no-deps --scale=kafka=1 kafka`],
+  ],
+  ['run tests', { stopped: OURS, isFileInvalid: true }, [`${UP} --no-start kafka`]],
+])('odradek compose %s with %j lets up recreate the broker: %j', async (line, docker, commands) => {
+  expect(await compose(line, { services: WITH_TESTS, ...docker })).toMatchObject({
+    commands,
+    error: docker.isFileInvalid ? 'exit 15' : 'exit 0',
+  });
+});
+
+it.each<[string, Docker]>([
+  ['run tests', { stopped: '' }],
+  ['run tests', { services: { ...WITH_TESTS, kafka: SERVICES.kafka } }],
+  ['run --no-deps tests', {}],
+  ['run db', {}],
+  ['run kafka true', {}],
+  ['run absent', {}],
+  ['run', {}],
+  ['scale db=2', {}],
+  ['scale tests=many', {}],
+  ['up', {}],
+  ['start', {}],
+])(
+  'odradek compose %s with %j, which endangers no records, runs as typed',
+  async (line, docker) => {
+    const { commands } = await compose(line, { services: WITH_TESTS, stopped: OURS, ...docker });
+    expect(commands).toEqual([line]);
+  },
+);
+
+it.each<[string, string, string, boolean]>([
+  ['start', OURS, '/data/gone.csv', true],
+  ['restart', RUNNING, '/data/gone.csv', true],
+  ['up --no-recreate', OURS, '/data/gone.csv', true],
+  ['start', RUNNING, '/data/gone.csv', false],
+  ['start', OURS, '/data/own.csv', false],
+  ['start', OURS, '/elsewhere', false],
+])(
+  'odradek compose %s beside %j, which mounts %s, first recreates it: %s',
+  async (line, stopped, bind, is) => {
+    const kafka = {
+      image: 'confluentinc/cp-kafka',
+      environment: { KAFKA_LOG_DIRS: '/data/kafka' },
+      volumes: ['./data:/data', './own.csv:/data/own.csv'],
+    };
+    const { commands } = await compose(line, { services: { kafka }, stopped, binds: [bind] });
+    expect(commands).toEqual(is ? [`${UP} --no-start --no-deps kafka`, line] : [line]);
+  },
+);
+
+const HELPER = 'shop-fix-1\tbusybox\texited\tfix\t\n';
+const WITH_HELPER = {
+  kafka: SERVICES.kafka,
+  fix: { image: 'busybox', volumes: ['data:/a'] },
+  db: SERVICES.db,
+};
+
+it.each<[string, string, string[]]>([
+  ['up -d', '/a', ['docker rm --force shop-fix-1', 'up -d']],
+  ['start', '/a', ['docker rm --force shop-fix-1', `${UP} --no-start --no-deps fix`, 'start']],
+  ['up --dry-run', '/a', ['up --dry-run']],
+  ['up -d db', '/a', ['up -d db']],
+  ['up -d', '/b', ['up -d']],
+])(
+  "odradek compose %s beside a helper's container that mounts %s runs %j",
+  async (line, bind, commands) => {
+    const docker = { services: WITH_HELPER, stopped: HELPER, binds: [bind] };
+    expect(await compose(line, docker)).toMatchObject({ commands, error: 'exit 0' });
+  },
+);
+
+it("does not remove a broker's container with its records, although it has Kafka's data", async () => {
+  const services = { kafka: { image: 'confluentinc/cp-kafka', volumes: ['./a:/var/lib/kafka'] } };
+  expect(await compose('up', { services, stopped: OURS, binds: ['/var/lib/kafka'] })).toMatchObject(
+    {
+      commands: [],
+      error: expect.stringMatching(
+        /would get Kafka's data at \/var\/lib\/kafka .*\n +docker rm --force shop-kafka-1$/,
+      ),
+    },
+  );
+});
+
+it('advises a command that works after npx, and after variables for one command', async () => {
+  vi.stubEnv('npm_lifecycle_event', 'npx');
+  vi.stubEnv('npm_lifecycle_script', 'odradek');
+  vi.stubEnv('ODRADEK_IMAGE_ALIASES', 'team/bus=apache/kafka:3.9');
+  const variable =
+    process.platform === 'win32' ? '' : 'ODRADEK_IMAGE_ALIASES=team/bus=apache/kafka:3.9 ';
+  expect((await compose('up --scale kafka=2')).error).toContain(
+    `\n    ${variable}npx odradek compose --image=ours --keep kafka -p shop`,
+  );
+});
 
 it('names Podman if its imitation of the command docker fails', async () => {
   expect(await compose('up', { isPodman: true })).toMatchObject({

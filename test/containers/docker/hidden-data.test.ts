@@ -60,10 +60,14 @@ it.each<[string, object, object, string]>([
   ],
   ['a jar', { queue: BITNAMI }, { 'queue/a.jar': '' }, 'queue does not read /bitnami/kafka/a.jar'],
   [
-    'an entry that a helper would change',
+    'an entry that a helper would change, and may read',
     {
       queue: BITNAMI,
-      fix: { image: 'busybox', command: 'chown -R 1001 /a', volumes: ['./queue:/a'] },
+      fix: {
+        image: 'busybox',
+        command: 'sh -c "chown -R 1001 /a; tar c /a"',
+        volumes: ['./queue:/a'],
+      },
     },
     { 'queue/b.txt': '' },
     'fix does not get /a/b.txt',
@@ -86,6 +90,98 @@ it.each<[string, object, object, string]>([
 
   expect(notes('up')).toContain(
     `warning: ${text}, in a mount with Kafka's data. To run real Kafka instead:\n    odradek compose --keep queue -p shop`,
+  );
+});
+
+const SEEDS = { ...DATA, [CONFIG]: '', 'queue/seed.json': '', 'queue/fix.sh': 'chown -R 1 /a' };
+const [ON_CONFIG, ON_SCRIPT, ON_SEED] = ['config', 'fix.sh', 'seed.json'].map(
+  (it) => `queue/${it}:/a/${it}`,
+);
+
+function withHelper(script: string, fields: object = {}): ReturnType<typeof plan> {
+  const fix = {
+    image: 'busybox',
+    volumes: ['./queue:/a'],
+    command: ['sh', '-c', script],
+    ...fields,
+  };
+  return plan({ queue: BITNAMI, fix }, SEEDS);
+}
+
+it.each<[string, (string | undefined)[], object?]>([
+  ['chown -R 1001:1001 /a', []],
+  ['mkdir -p /a/data /a/config && chown -R 1001:1001 /a && ls -l /a/config', []],
+  ['chown -R 1001:1001 .', [], { working_dir: '/a' }],
+  ['cd /a/ && chmod --recursive g+w *', []],
+  ['D=/a; chgrp -R 0 "$$D"', []],
+  ['chown -R 1 $$DIR', [], { environment: { DIR: '/a' } }],
+  ['find /a -type d -exec chmod 755 {} +', []],
+  ['for d in data config; do chown -R 1 /a/$$d; done', [ON_SCRIPT, ON_SEED]],
+  ['chown 1 /a/{data,config}', [ON_SCRIPT, ON_SEED]],
+  ['mkdir -p /a/config/certs', [ON_SCRIPT, ON_SEED]],
+  ['echo a=1 >>/a/config/server.properties 2>&1', [ON_SCRIPT, ON_SEED]],
+  ['cp /b/seed.json /a/ && rm /a/*.sh', [ON_CONFIG]],
+  ['mkdir -p /a/config /a/data && chown -R 1 /a/data /another', [ON_CONFIG, ON_SCRIPT, ON_SEED]],
+])('a helper that runs %s gets only %j, and no warning', (script, expected, fields = {}) => {
+  const planned = withHelper(script, fields);
+  expect(restoredIn('fix', planned)).toEqual(expected);
+  expect(planned.notes('up')).not.toContain('warning');
+});
+
+it.each([
+  ['chown -R 1 /a/data /a/config', ['/a', '/a/config', '/a/data']],
+  ['mkdir /a/data && touch /a/config/new', ['/a', '/a/config']],
+  ['rm -rf /a/* && chown -R 1 /a', ['/a']],
+])('a helper that runs %s finds the empty directories %j', (script, expected) => {
+  expect(withHelper(script).merged('fix').tmpfs.toSorted()).toEqual(expected);
+});
+
+it.each([
+  ['/a/fix.sh', ON_SCRIPT, '/a/fix.sh'],
+  ['chown -R 1 /a && curl -d @/a/seed.json b', ON_SEED, '/a/seed.json'],
+  ['cd /a; chown -R 1 .; cat *.json', ON_SEED, '/a/seed.json'],
+])('a helper that runs %s gets %s, with a warning that it is read-only', (script, mount, entry) => {
+  const planned = withHelper(script);
+  expect(restoredIn('fix', planned)).toEqual([mount]);
+  expect(planned.notes('up')).toContain(`cannot change the read-only ${entry}, in a mount`);
+});
+
+it.each<[string, object, string | undefined]>([
+  ['cat /s/access.log /s/2026/a.json', {}, '/s/2026, /s/access.log'],
+  ['cd /s; for f in *; do cat $$f; done', {}, '/s/2026, /s/access.log, /s/batch-1, /s/kafka'],
+  ['seed', { environment: { SEED: '/s/batch-1/a.json' } }, '/s/batch-1'],
+  ['cat /s/myid /s/version-2/log.1 /s/absent.log; ls /s/kafka', {}, undefined],
+])(
+  'seeds with names like data stay hidden, and %s with %j warns of %s',
+  (script, fields, named) => {
+    const names = 'access.log 2026/a.json batch-1/a.json kafka/a.json myid version-2/log.1';
+    const seed = {
+      image: 'busybox',
+      volumes: ['./data:/s'],
+      command: ['sh', '-c', script],
+      ...fields,
+    };
+    const planned = plan(
+      {
+        zookeeper: { image: 'zookeeper:3.8', volumes: ['./data:/data'] },
+        queue: broker('queue'),
+        seed,
+      },
+      Object.fromEntries(names.split(' ').map((it) => [`data/${it}`, ''])),
+    );
+    expect(restoredIn('seed', planned).filter((it) => !it.includes('version-2'))).toEqual([]);
+    expect(/seed does not get (.*), in a mount/.exec(planned.notes('up'))?.[1]).toBe(named);
+  },
+);
+
+it('mounts each entry so that Docker never creates a missing one on the host', () => {
+  const { textFor } = plan({ queue: BITNAMI }, { ...DATA, 'queue/a\u007f.json': '' });
+  expect(textFor(false)).not.toContain('\u007f');
+  expect(parse(textFor(false)).services.queue.volumes).toContainEqual(
+    expect.objectContaining({
+      target: '/bitnami/kafka/a\u007f.json',
+      bind: { create_host_path: false },
+    }),
   );
 });
 

@@ -183,6 +183,22 @@ it.each([
     {},
   ],
   ['Odradek has no built-in connector for db', {}, { db: { image: 'mongo:7' } }],
+  [
+    "ENABLE_APICURIO_CONVERTERS adds Apicurio's converters",
+    { environment: { ...DEBEZIUM.environment, ENABLE_APICURIO_CONVERTERS: 'true' } },
+    {},
+  ],
+  [
+    "ENABLE_DEBEZIUM_SCRIPTING adds Debezium's scripted transforms",
+    {
+      environment: {
+        ...DEBEZIUM.environment,
+        ENABLE_APICURIO_CONVERTERS: 'false',
+        ENABLE_DEBEZIUM_SCRIPTING: 'true',
+      },
+    },
+    {},
+  ],
 ])('keeps a Connect worker because %s', (reason, fields, others) => {
   expect(
     plan({ ...STACK, connect: { ...DEBEZIUM, ...fields }, ...others }).outcomes['connect'],

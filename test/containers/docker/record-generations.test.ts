@@ -1,8 +1,13 @@
 /** Tests that Odradek's records go only when Kafka's would. The image suite plays the same with Docker. */
 import { expect, it } from 'vitest';
 import { parseComposeArguments } from '../../../src/containers/docker/compose-arguments.ts';
+import { type Definition, NO_DEFINITION } from '../../../src/containers/docker/container-labels.ts';
 import type { ProjectContainer } from '../../../src/containers/docker/docker-cli.ts';
-import { nextGeneration } from '../../../src/containers/docker/record-generations.ts';
+import {
+  definitionOf,
+  hasGenerations,
+  nextGeneration,
+} from '../../../src/containers/docker/record-generations.ts';
 import { broker, plan, ZOOKEEPER } from './planned-project.ts';
 
 const DATA = '/var/lib/kafka/data';
@@ -80,36 +85,95 @@ it("keeps the records of brokers with ZooKeeper, because their volumes also hold
   expect(cluster.notes('up').match(/^\w+(?= .*keeps its records)/gm)).toEqual(['a']);
 });
 
+const SAME = { hash: 'same', composeVersion: '5.5.1', source: 'same' };
+const CHANGED = { ...SAME, hash: 'changed', source: 'changed' };
 const OURS: ProjectContainer = {
-  ...{ name: 'shop-kafka-1', service: 'kafka', image: 'ours', isOurs: true, isRunning: true },
-  replaces: APACHE.image,
-  generation: { id: 'old', definition: 'same' },
+  name: 'shop-kafka-1',
+  service: 'kafka',
+  image: 'ours',
+  isOurs: true,
+  isRunning: true,
+  generation: { id: 'old', definition: SAME },
 };
-const UNLABELLED = { generation: { id: '', definition: '' } };
+const UNLABELLED = { generation: { id: '', definition: NO_DEFINITION } };
+/** The release before the label for the source had only Compose's hash. */
+const HASH_ONLY = { generation: { id: 'old', definition: { ...NO_DEFINITION, hash: 'same' } } };
 
-it.each<[string, Partial<ProjectContainer>, string | undefined, boolean]>([
-  ['up', {}, 'same', false],
-  ['up', {}, 'changed', true],
-  ['up', {}, undefined, false],
-  ['up', UNLABELLED, 'same', false],
-  ['up', { ...UNLABELLED, replaces: 'apache/kafka:3.9.0' }, 'same', true],
-  ['up --force-recreate', {}, 'same', true],
-  ['up --force-recreate=false', {}, 'same', false],
-  ['up --force-recreate app', {}, 'same', false],
-  ['up --always-recreate-deps app', {}, 'same', true],
-  ['up --always-recreate-deps', {}, 'same', false],
-  ['up --force-recreate --later-option app', {}, 'same', false],
+type Outcome = 'keeps' | 'keeps, and says so' | 'discards, and says so' | 'discards';
+
+function outcomeOf(
+  kafka: { image: string },
+  line: string,
+  fields: Partial<ProjectContainer>,
+  definition: Definition | undefined,
+): Outcome {
+  const container = { ...OURS, replaces: kafka.image, ...fields };
+  const oneOff = { ...OURS, isOneOff: true, generation: { id: 'other', definition: CHANGED } };
+  const { generation, notice } = nextGeneration(
+    plan({ kafka }).plans[0]!,
+    parseComposeArguments(line.split(' ')),
+    [oneOff, container],
+    definition,
+  );
+  const verb = generation.id === container.generation!.id ? 'keeps' : 'discards';
+  if (notice === undefined) return verb;
+  expect(notice).toMatch(verb === 'keeps' ? /^keeps its records/ : /^loses its records/);
+  return `${verb}, and says so`;
+}
+
+it.each<[string, Partial<ProjectContainer>, Definition | undefined, Outcome]>([
+  ['up', {}, SAME, 'keeps'],
+  ['up', {}, CHANGED, 'discards, and says so'],
+  ['run app', {}, CHANGED, 'discards, and says so'],
+  ['up', {}, undefined, 'keeps'],
+  ['up', {}, { ...SAME, source: 'reformatted' }, 'keeps'],
+  ['up', {}, { ...SAME, hash: 'of another build with the same version' }, 'keeps'],
+  ['up', {}, { ...SAME, composeVersion: '6.0.0' }, 'keeps'],
+  ['up', {}, { ...CHANGED, composeVersion: '6.0.0' }, 'keeps, and says so'],
+  ['up', HASH_ONLY, SAME, 'keeps'],
+  ['up', HASH_ONLY, CHANGED, 'keeps, and says so'],
+  ['up', { ...HASH_ONLY, replaces: 'apache/kafka:3.9.0' }, CHANGED, 'discards, and says so'],
+  ['up', UNLABELLED, SAME, 'keeps'],
+  ['up', { ...UNLABELLED, replaces: 'apache/kafka:3.9.0' }, SAME, 'discards, and says so'],
+  ['up --force-recreate', {}, SAME, 'discards, and says so'],
+  ['up --force-recreate=false', {}, SAME, 'keeps'],
+  ['up --force-recreate app', {}, SAME, 'keeps'],
+  ['up --always-recreate-deps app', {}, SAME, 'discards, and says so'],
+  ['up --always-recreate-deps', {}, SAME, 'keeps'],
+  ['up --force-recreate --later-option app', {}, SAME, 'keeps'],
 ])(
-  '%s beside the container %j with the hash %s discards the records: %s',
-  (line, fields, hash, expected) => {
-    const container = { ...OURS, ...fields };
-    const oneOff = { ...OURS, isOneOff: true, generation: { id: 'other', definition: 'other' } };
-    const { id } = nextGeneration(
-      plan({ kafka: APACHE }).plans[0]!,
-      parseComposeArguments(line.split(' ')),
-      [oneOff, container],
-      new Map(hash === undefined ? [] : [['kafka', hash]]),
-    );
-    expect(id !== container.generation!.id).toBe(expected);
+  "for data in the container's layer, %s beside the container %j with the definition %j %s",
+  (line, fields, definition, expected) => {
+    expect(outcomeOf(APACHE, line, fields, definition)).toBe(expected);
   },
 );
+
+it.each<[string, Partial<ProjectContainer>, Definition, Outcome]>([
+  ['up', {}, CHANGED, 'keeps'],
+  ['up --force-recreate', {}, SAME, 'keeps'],
+  ['run app', {}, SAME, 'keeps'],
+  ['run app', UNLABELLED, SAME, 'keeps'],
+  ['run app', {}, CHANGED, 'discards, and says so'],
+  ['scale app=2', {}, CHANGED, 'discards, and says so'],
+])(
+  'for data in an anonymous volume, %s beside the container %j with the definition %j %s',
+  (line, fields, definition, expected) => {
+    expect(outcomeOf(CONFLUENT, line, fields, definition)).toBe(expected);
+  },
+);
+
+it('gives no generation to a broker with a named volume or with ZooKeeper', () => {
+  const named = { ...CONFLUENT, volumes: [`data:${DATA}`] };
+  const { plans } = plan({ zookeeper: ZOOKEEPER, old: broker('old'), named, kafka: CONFLUENT });
+  expect(plans.filter(hasGenerations).map(({ name }) => name)).toEqual(['kafka']);
+});
+
+it("hashes every field and variable of a service's source, and nothing of another service", () => {
+  const sourceOf = (fields: object, variables = 'A=1', app = {}) => {
+    const services = { kafka: { ...APACHE, env_file: 'a.env', ...fields }, app };
+    return definitionOf(plan(services, { 'a.env': variables }).project, 'kafka', '', '').source;
+  };
+  expect(sourceOf({}, 'A=1\n# A comment', { image: 'other' })).toBe(sourceOf({}));
+  const others = [sourceOf({ mem_limit: '1g' }), sourceOf({ labels: ['a'] }), sourceOf({}, 'A=2')];
+  expect(new Set([sourceOf({}), ...others]).size).toBe(4);
+});

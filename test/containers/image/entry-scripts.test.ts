@@ -294,6 +294,11 @@ describe('variables that the real image ignores', () => {
       'ignores CONNECT_VALUE_CONVERTER,',
     ],
     ['debezium/connect', { APICURIO_REGISTRY: 'http://a' }, 'APICURIO_REGISTRY is ignored'],
+    [
+      'debezium/connect',
+      { ENABLE_APICURIO_CONVERTERS: 'true' },
+      "the worker lacks Apicurio's converters",
+    ],
     ['debezium/connect', { ...DEBEZIUM, HEADER_CONVERTER: 'Avro' }, 'ignores HEADER_CONVERTER,'],
     ['confluentinc/cp-kafka-connect', DEBEZIUM, 'ignores BOOTSTRAP_SERVERS, CONFIG_STORAGE_TOPIC,'],
     [

@@ -24,6 +24,7 @@ import { CURRENT_COMPOSE, installCompose, prepareProjects } from './projects/pro
 import { realDataCases } from './projects/real-data.js';
 import { recordCases } from './projects/records.js';
 import { mountCases } from './projects/shared-mounts.js';
+import { upgradeCases } from './projects/upgrades.js';
 import { wholeProjectCases } from './projects/whole-projects.js';
 import { replacedImageCases } from './replaced-images.js';
 import { serviceCases } from './services.js';
@@ -51,6 +52,7 @@ const cases = [
   ...withFlags({ isExclusive: true, isLong: true }, [
     ...adviceCases,
     ...recordCases,
+    ...upgradeCases,
     ...mountCases,
     ...debeziumCases,
   ]),

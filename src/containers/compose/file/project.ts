@@ -52,6 +52,11 @@ export type ComposeProject = {
   readonly inactive: readonly ComposeService[];
   /** The variables that each service uses without a default, and that are not set. */
   readonly unsetVariables: ReadonlyMap<string, ReadonlySet<string>>;
+  /**
+   * Returns a text that changes with any field or variable of a service, including the fields that Odradek does not use.
+   * @throws {UserError} If such a field is invalid.
+   */
+  readonly sourceText: (service: string) => string;
 };
 
 export class NoComposeFileError extends UserError {}
@@ -87,10 +92,12 @@ export function readProject(choice: ProjectChoice): ComposeProject {
   const sections = valuesOf(roots, 'services');
   const unsetVariables = new Map<string, Set<string>>();
   const aliases = parseImageAliases(get(ALIASES_VARIABLE));
+  const definitionsOf = (key: string): YamlValue[] =>
+    valuesOf(sections, key).flatMap((it) => withBases(it, sections, 0));
   const all = [...new Set(sections.flatMap((it) => [...it.entries().keys()]))].flatMap((key) => {
     unset = new Set();
     unsetVariables.set(key, unset);
-    const definitions = valuesOf(sections, key).flatMap((it) => withBases(it, sections, 0));
+    const definitions = definitionsOf(key);
     if (definitions.length > 0 && !/^(?!\.+$)[\w.-]+$/.test(key))
       throw definitions.at(-1)!.error('is not a valid service name');
     return definitions.length === 0
@@ -113,6 +120,10 @@ export function readProject(choice: ProjectChoice): ComposeProject {
     sharedNetworks: sharedNetworksOf(roots),
     volumes: volumesOf(roots, name),
     aliases,
+    sourceText: (key) => {
+      const { environment } = all.find((it) => it.name === key)!;
+      return JSON.stringify([definitionsOf(key).map((it) => it.resolved()), [...environment]]);
+    },
   };
 }
 

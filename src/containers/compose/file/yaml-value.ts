@@ -118,6 +118,13 @@ export class YamlValue {
     return entries;
   }
 
+  /** Returns the value as data that JSON can hold, with its anchors and variables resolved. */
+  resolved(): unknown {
+    if (this.isList) return this.items().map((it) => it.resolved());
+    if (!this.isMapping) return this.text();
+    return [...this.entries()].map(([key, it]) => [key, it.replaces, it.resolved()]);
+  }
+
   get(key: string): YamlValue | undefined {
     return this.entries().get(key);
   }

@@ -48,6 +48,15 @@ const DEBEZIUM_DEFAULTS: Environment = {
   CONNECT_REST_ADVERTISED_PORT: '8083',
   CONNECT_TASK_SHUTDOWN_GRACEFUL_TIMEOUT_MS: '10000',
 };
+/** The switches of monitoring agents are left out, because no connector depends on them. */
+const DEBEZIUM_EXTENSIONS: ReadonlyMap<string, string> = new Map([
+  ['APICURIO_REGISTRY', "Apicurio's converters"],
+  ['ENABLE_APICURIO_CONVERTERS', "Apicurio's converters"],
+  ['ENABLE_DEBEZIUM_SCRIPTING', "Debezium's scripted transforms"],
+  ['ENABLE_DEBEZIUM_KC_REST_EXTENSION', "Debezium's REST extension"],
+  ['ENABLE_OTEL', "Debezium's tracing"],
+  ['ENABLE_CHRONICLE_QUEUE', 'Chronicle Queue'],
+]);
 
 /** Returns the warnings about a container's variables. They name no value, which may be a secret. */
 export function foreignVariableWarnings(image: Image, variables: Environment): string[] {
@@ -61,10 +70,18 @@ export function foreignVariableWarnings(image: Image, variables: Environment): s
     ignored.length > 0 &&
       `the real ${image.name} ignores ${ignored.join(', ')}, which Odradek applies`,
     refused.length > 0 && `the real ${image.name} does not start with ${refused.join(', ')}`,
-    image.vendor === 'debezium' &&
-      names.includes('APICURIO_REGISTRY') &&
-      "APICURIO_REGISTRY is ignored, so the worker does not use Apicurio's converters",
+    ...debeziumExtensions(image, variables).map(
+      ([name, it]) => `${name} is ignored, so the worker lacks ${it}`,
+    ),
   ].filter((it) => it !== false);
+}
+
+/** Returns each variable that adds Java code to Debezium's worker, and what that code is. */
+export function debeziumExtensions(image: Image, variables: Environment): [string, string][] {
+  if (image.vendor !== 'debezium' || image.kind !== 'connect') return [];
+  return [...DEBEZIUM_EXTENSIONS].filter(([name]) =>
+    name.startsWith('ENABLE_') ? variables[name] === 'true' : variables[name],
+  );
 }
 
 function ruleOf(image: Image): Rule {

@@ -9,10 +9,10 @@ import { type ContainerFiles, parseMounts } from '../container-files.ts';
 const MOUNT_INFO = '/proc/self/mountinfo';
 const COMMAND_TIMEOUT_MS = 10_000;
 
-export function containerFiles(): ContainerFiles {
+export function containerFiles(forcedLogDir: string | undefined): ContainerFiles {
   return {
     mounts: existsSync(MOUNT_INFO) ? parseMounts(readFileSync(MOUNT_INFO, 'utf8')) : [],
-    forcedLogDir: process.env['ODRADEK_LOG_DIR'] || undefined,
+    forcedLogDir,
     isWritable,
     list: listUserDirectory,
     readText: readUserText,

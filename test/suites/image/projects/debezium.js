@@ -1,6 +1,7 @@
 // Tests `odradek compose` in place of Debezium's broker image, and of an image that the user has declared.
 import assert from 'node:assert/strict';
 import { run } from '../../../support/run.js';
+import { hasRecord, produce } from './broker-container.js';
 import { OLDEST_COMPOSE, Project } from './project.js';
 import { buildStubs, STUB_DEBEZIUM } from './stub-kafka.js';
 import { postgres } from './whole-projects.js';
@@ -27,6 +28,14 @@ const WITH_ZOOKEEPER = {
   },
 };
 
+const UNTAGGED = 'stub.invalid/debezium/kafka';
+const WORKER = 'stub.invalid/debezium/connect:2.7';
+const untagged = (id, fields) => ({
+  image: UNTAGGED,
+  environment: { ZOOKEEPER_CONNECT: 'zookeeper:2181', BROKER_ID: id },
+  ...fields,
+});
+
 export const debeziumCases = [
   ["Debezium's images deliver a changed row", () => captureChange(KRAFT, '4.2')],
   [
@@ -34,6 +43,9 @@ export const debeziumCases = [
     () => captureChange(WITH_ZOOKEEPER, '3.7'),
   ],
   ["Debezium's broker stays while it has data, until the user switches", keepEarlierData],
+  ["Debezium's untagged brokers and its worker with Apicurio keep their images", keepAmbiguous],
+  ["Debezium's untagged brokers that have run as Odradek stay, with a warning", warnOfSeparate],
+  ["the commands of Debezium's broker image work in run", runImageCommands],
   ['a declared image is replaced, and not built', replaceDeclared],
 ].map(([name, play]) => ({ name: `odradek compose: ${name}`, run: play }));
 
@@ -112,6 +124,84 @@ async function keepEarlierData() {
       assert.match(await project.docker('run --rm kafka cat /kafka/data/records'), /^started$/m);
     },
   );
+}
+
+async function imagesOf({ name }) {
+  const filter = `label=com.docker.compose.project=${name}`;
+  const lines = await run('docker', ['ps', '--filter', filter, '--format={{.Image}}']);
+  return lines.trim().split('\n').sort();
+}
+
+async function buildUntaggedStubs() {
+  await buildStubs();
+  for (const it of [UNTAGGED, WORKER]) await run('docker', ['tag', STUB_DEBEZIUM, it]);
+}
+
+async function keepAmbiguous() {
+  await buildUntaggedStubs();
+  const environment = {
+    BOOTSTRAP_SERVERS: 'kafka:9092',
+    CONFIG_STORAGE_TOPIC: 'configs',
+    OFFSET_STORAGE_TOPIC: 'offsets',
+    ENABLE_APICURIO_CONVERTERS: 'true',
+  };
+  const services = {
+    ...KRAFT,
+    a: untagged(1),
+    b: untagged(2),
+    worker: { image: WORKER, environment },
+  };
+  await new Project({ 'compose.yaml': { services } }).use(async (project) => {
+    for (const commit of [undefined, 'c30f6d4']) {
+      // That release does not replace the broker `kafka`, whose image is not here.
+      if (commit) await project.released(commit, 'up --detach a b');
+      const table = await project.odradek('up --detach');
+      assert.match(table, /^worker .*unchanged, because ENABLE_APICURIO_CONVERTERS adds/m);
+      assert.match(table, /^b .*unchanged, because it shares a ZooKeeper/m);
+      assert.deepEqual((await imagesOf(project)).slice(1), [WORKER, UNTAGGED, UNTAGGED]);
+      await project.odradek('down');
+    }
+  });
+}
+
+async function warnOfSeparate() {
+  await buildUntaggedStubs();
+  const services = { kafka: untagged(1, { volumes: ['data:/kafka/data'] }), other: untagged(2) };
+  await new Project({ 'compose.yaml': { services, volumes: { data: {} } } }).use(
+    async (project) => {
+      await project.released('c2acb79', 'up --detach');
+      await produce(project);
+      const warning = /warning: kafka, other share a ZooKeeper, but are not one cluster.*\n +(.*)/;
+      assert.match(await project.odradek('up --detach'), warning);
+      assert.ok(await hasRecord(project));
+      await project.odradek('down');
+      const [, advice] = warning.exec(await project.odradek('up --detach'));
+      assert.ok(await hasRecord(project));
+      await project.type(advice);
+      assert.deepEqual(await imagesOf(project), [UNTAGGED, UNTAGGED]);
+    },
+  );
+}
+
+async function runImageCommands() {
+  await new Project({ 'compose.yaml': { services: WITH_ZOOKEEPER } }).use(async (project) => {
+    await project.odradek('up --detach --wait');
+    await produce(project);
+    const inRun = (line, options) =>
+      project.odradek(`run --rm --env KAFKA_BROKER=kafka:9092 kafka ${line}`, options);
+    assert.doesNotMatch(await inRun('create-topic -p 3 -c compact loans'), /warning/);
+    assert.match(
+      await project.odradek(
+        'exec -T kafka kafka-topics --bootstrap-server kafka:9092 --describe --topic loans',
+      ),
+      /PartitionCount: 3.*cleanup.policy=compact/,
+    );
+    assert.match(await inRun('watch-topic -a -k parcels --max-messages 1'), /^null\tparcel$/m);
+    assert.match(await inRun('create-topic', { exitCode: 1 }), /A topic name must be specified/);
+    const listed = await project.odradek('run --rm kafka list-topics');
+    for (const it of [/^loans\nparcels$/m, /needs --env KAFKA_BROKER=kafka:9092/])
+      assert.match(listed, it);
+  });
 }
 
 async function replaceDeclared() {

@@ -1,8 +1,9 @@
 // Runs `odradek compose` from the packed file, with Compose's plug-in from conda-forge, in projects of the tests.
-import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { root, run, temporaryDirectory } from '../../../support/run.js';
 import { installFromCondaForge } from '../../connect/servers/install.js';
+import { checkHistory, extract } from '../../released/releases.js';
 import { BASE_IMAGE } from '../daemon.js';
 
 export const CURRENT_COMPOSE = '5.5.1';
@@ -10,6 +11,10 @@ export const CURRENT_COMPOSE = '5.5.1';
 export const OLDEST_COMPOSE = '2.26.0';
 export const CLIENT_IMAGE = 'odradek-test-client';
 
+/** The releases whose containers and volumes today's `odradek compose` must take over. */
+export const COMPOSE_RELEASES = ['c30f6d4', 'c2acb79'];
+
+const releaseLaunchers = new Map();
 let launcher;
 let cache;
 let projectCount = 0;
@@ -34,6 +39,19 @@ export async function prepareProjects(packedFile) {
   );
 }
 
+/** Builds a released commit, once, and resolves to its launcher. */
+function launcherOf(commit) {
+  const build = async () => {
+    await checkHistory();
+    const directory = temporaryDirectory(commit);
+    await extract(commit, directory);
+    await run(process.execPath, ['config/build/set-up.js'], { cwd: directory });
+    return join(directory, 'bin', 'odradek.js');
+  };
+  if (!releaseLaunchers.has(commit)) releaseLaunchers.set(commit, build());
+  return releaseLaunchers.get(commit);
+}
+
 /** Builds an image from the base image. `files` has the host's path for each path in the image. */
 export async function buildImage(name, files, instructions) {
   const context = temporaryDirectory('context');
@@ -48,17 +66,33 @@ export async function buildImage(name, files, instructions) {
 export class Project {
   /** Each of `files` is a text, or the content of a Compose file. */
   constructor(files, composeVersion = CURRENT_COMPOSE) {
-    this.composeVersion = composeVersion;
     this.name = `project-${process.pid}-${++projectCount}`;
     this.directory = join(temporaryDirectory('project'), this.name);
+    this.write(files);
+    const config = temporaryDirectory('docker-config');
+    mkdirSync(join(config, 'cli-plugins'));
+    this.env = { DOCKER_CONFIG: config, DOCKER_BUILDKIT: '0', ODRADEK_CACHE: cache };
+    this.switchCompose(composeVersion);
+  }
+
+  write(files) {
     for (const [path, it] of Object.entries(files)) {
       mkdirSync(dirname(join(this.directory, path)), { recursive: true });
       writeFileSync(join(this.directory, path), typeof it === 'string' ? it : JSON.stringify(it));
     }
-    const config = temporaryDirectory('docker-config');
-    mkdirSync(join(config, 'cli-plugins'));
-    symlinkSync(installCompose(composeVersion), join(config, 'cli-plugins', 'docker-compose'));
-    this.env = { DOCKER_CONFIG: config, DOCKER_BUILDKIT: '0', ODRADEK_CACHE: cache };
+  }
+
+  switchCompose(version) {
+    this.composeVersion = version;
+    const plugin = join(this.env.DOCKER_CONFIG, 'cli-plugins', 'docker-compose');
+    rmSync(plugin, { force: true });
+    symlinkSync(installCompose(version), plugin);
+  }
+
+  /** Runs `odradek compose` of a released commit, or today's if `commit` is undefined. */
+  async released(commit, line, options) {
+    const args = [commit ? await launcherOf(commit) : launcher, 'compose', ...wordsOf(line)];
+    return run(process.execPath, args, this.optionsWith(options));
   }
 
   /** Makes `odradek` run the single executable instead of the npm package. */

@@ -1,13 +1,10 @@
 // Tests that Odradek's records go when Kafka's would, and survive everything else, above all a new version of Odradek.
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { run, temporaryDirectory } from '../../../support/run.js';
+import { buildNextVersion, hasRecord, NEXT_VERSION, produce } from './broker-container.js';
 import { OLDEST_COMPOSE, Project } from './project.js';
 
 const DATA = '/var/lib/kafka/data';
 const CONFLUENT = 'confluentinc/cp-kafka:7.6.0';
-const NEXT_VERSION = 'odradek-next-version';
 const RUN = '/etc/confluent/docker/run';
 const IN_LAYER = { image: 'apache/kafka:4.0.0', environment: { KAFKA_LOG_DIRS: '/tmp/logs' } };
 const WIPED = {
@@ -119,7 +116,6 @@ export const recordCases = [
     `records that Kafka would keep ${where}`,
     () => playHistory(...history),
   ]),
-  ['the records of the first release survive in its anonymous volume', upgradeFirstRelease],
   ['an older tag names what is wrong with the records', refuseOlderTag],
 ].map(([name, play]) => ({ name: `odradek compose: ${name}`, run: play }));
 
@@ -127,36 +123,6 @@ const fileWith = (kafka) => ({
   services: { kafka, ...(kafka.depends_on && { zookeeper: ZOOKEEPER }) },
   volumes: { data: {} },
 });
-const SERVER = '--bootstrap-server localhost:9092';
-
-function inBroker({ name }, script) {
-  return run('docker', ['exec', `${name}-kafka-1`, 'bash', '-c', script]);
-}
-
-function produce(project) {
-  return inBroker(project, `echo parcel | kafka-console-producer ${SERVER} --topic parcels`);
-}
-
-async function hasRecord(project) {
-  if (!(await inBroker(project, `kafka-topics ${SERVER} --list`)).includes('parcels')) return false;
-  const consume = `kafka-console-consumer ${SERVER} --topic parcels --from-beginning --max-messages 1`;
-  assert.match(await inBroker(project, consume), /^parcel$/m);
-  return true;
-}
-
-/** Builds an image that differs from the project's current one, as that of a later release does. */
-async function buildNextVersion(project) {
-  const image = await run('docker', [
-    'inspect',
-    '--format={{.Config.Image}}',
-    `${project.name}-kafka-1`,
-  ]);
-  const context = temporaryDirectory('next');
-  writeFileSync(join(context, 'Dockerfile'), `FROM ${image}LABEL version=next\n`);
-  await run('docker', ['build', `--tag=${NEXT_VERSION}`, context], {
-    env: { DOCKER_BUILDKIT: '0' },
-  });
-}
 
 async function playHistory(first, steps, composeVersion) {
   let kafka = first;
@@ -167,44 +133,12 @@ async function playHistory(first, steps, composeVersion) {
     for (const [step, survives] of steps) {
       if (typeof step === 'string') await project.odradek(step);
       else kafka = { ...kafka, ...step };
-      writeFileSync(join(project.directory, 'compose.yaml'), JSON.stringify(fileWith(kafka)));
+      project.write({ 'compose.yaml': fileWith(kafka) });
       if (typeof step !== 'string' || step.startsWith('down')) await project.odradek(UP);
       assert.equal(await hasRecord(project), survives, JSON.stringify(step));
       if (!survives) await produce(project);
     }
   });
-}
-
-/** The first release with this command wrote this file, which has no label for a generation. */
-async function upgradeFirstRelease() {
-  for (const kafka of [IN_LAYER, { ...WIPED, volumes: [] }]) {
-    const generated = {
-      image: NEXT_VERSION,
-      labels: { 'odradek.replaces': kafka.image },
-      environment: {
-        ODRADEK_REPLACES: kafka.image,
-        ODRADEK_LOG_DIR: '/var/lib/odradek/data',
-        KAFKA_ODRADEK_KAFKA_VERSION: '3.6',
-      },
-      volumes: [
-        { type: 'tmpfs', target: DATA },
-        { type: 'volume', target: '/var/lib/odradek' },
-      ],
-    };
-    await new Project({ 'compose.yaml': fileWith(kafka), 'old.yaml': fileWith(generated) }).use(
-      async (project) => {
-        await project.odradek(UP);
-        await buildNextVersion(project);
-        await project.odradek('down -v');
-        await project.docker('-f compose.yaml -f old.yaml up -d');
-        await produce(project);
-        for (const line of [UP, UP, UPGRADE]) {
-          await project.odradek(line);
-          assert.ok(await hasRecord(project), line);
-        }
-      },
-    );
-  }
 }
 
 async function refuseOlderTag() {

@@ -1,14 +1,43 @@
 // Tests the mounts that hold Kafka's data and also something else, and the services that still reach that data.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { run } from '../../../support/run.js';
 import { BASE_IMAGE } from '../daemon.js';
-import { OLDEST_COMPOSE, Project } from './project.js';
+import { hasRecord, produce } from './broker-container.js';
+import { buildImage, COMPOSE_RELEASES, OLDEST_COMPOSE, Project } from './project.js';
 import { buildStubs, STUB_KAFKA } from './stub-kafka.js';
+
+const FOLDER = '/bitnami/kafka';
+const HELPER_IMAGE = 'stub.invalid/busybox';
+const PREPARING_SCRIPTS = [
+  `mkdir -p ${FOLDER}/data ${FOLDER}/config && chown -R 1001:1001 ${FOLDER}`,
+  'chown -R 1001:1001 .',
+  `cd / && chown -R 1001 ${FOLDER.slice(1)}/data ${FOLDER}/config && ls -l ${FOLDER}/config`,
+  'for d in data config; do mkdir -p $$d; chmod -R g+w $$d; done',
+  'mkdir -p config && cp /server.properties config/ && echo a=1 >> config/server.properties',
+  'rm -rf ./* && mkdir data config',
+];
+const ODD_NAMES = ['export-10:00.json', 'a,b=c.csv', '$HOME "x".txt', 'Grüße\u0085\u007f.txt'];
 
 export const mountCases = [
   ["a config, a script and seed data beside Kafka's data", () => playMixedMount()],
   ["files beside Kafka's data, with the oldest Compose", () => playMixedMount(OLDEST_COMPOSE)],
+  ["helpers prepare the broker's folder", () => prepareFolder()],
+  ...COMPOSE_RELEASES.map((it) => [
+    `helpers prepare the broker's folder after ${it}`,
+    () => prepareFolder(it),
+  ]),
+  ["files beside Kafka's data have odd names, and come and go", () => changeFiles()],
+  [
+    "files beside Kafka's data come and go, with the oldest Compose",
+    () => changeFiles(undefined, OLDEST_COMPOSE),
+  ],
+  ...COMPOSE_RELEASES.map((it) => [
+    `files beside Kafka's data come and go after ${it}`,
+    () => changeFiles(it),
+  ]),
+  ["a helper that plain Compose has created does not pass Kafka's data on", replacePlainHelper],
   ['run names a broker that keeps its image', nameKeptBroker],
 ].map(([name, play]) => ({ name: `odradek compose: ${name}`, run: play }));
 
@@ -49,6 +78,106 @@ async function playMixedMount(composeVersion) {
       readFileSync(join(project.directory, 'queue/data/meta.properties'), 'utf8'),
       'real',
     );
+  });
+}
+
+/** Each helper runs one script. With `commit`, that release has created the containers. */
+async function prepareFolder(commit) {
+  await buildImage(HELPER_IMAGE, { 'server.properties': import.meta.filename }, '');
+  const volumes = [`./queue:${FOLDER}`];
+  const helpers = PREPARING_SCRIPTS.map((script, at) => [
+    `prepare-${at}`,
+    { image: HELPER_IMAGE, working_dir: FOLDER, volumes, command: ['sh', '-ec', script] },
+  ]);
+  const completed = helpers.map(([name]) => [
+    name,
+    { condition: 'service_completed_successfully' },
+  ]);
+  const kafka = { image: 'bitnami/kafka:3.6', volumes, depends_on: Object.fromEntries(completed) };
+  const files = {
+    'compose.yaml': { services: { kafka, ...Object.fromEntries(helpers) } },
+    'queue/config/server.properties': 'num.partitions=6\n',
+    'queue/data/meta.properties': 'real',
+  };
+  await new Project(files).use(async (project) => {
+    const stateOfHost = () =>
+      readdirSync(join(project.directory, 'queue'), { recursive: true }).map((name) => {
+        const { uid, mode, size } = statSync(join(project.directory, 'queue', name));
+        return { name, uid, mode, size };
+      });
+    const before = stateOfHost();
+    if (commit) await project.released(commit, 'create');
+    assert.doesNotMatch(await project.odradek('up --detach'), /odradek: warning/);
+    await produce(project);
+    assert.ok(await hasRecord(project));
+    assert.deepEqual(stateOfHost(), before);
+  });
+}
+
+async function replacePlainHelper() {
+  await buildStubs();
+  await buildImage(HELPER_IMAGE, { 'server.properties': import.meta.filename }, '');
+  for (const [source, line] of [
+    ['./data', 'up --detach'],
+    ['data', 'up --detach'],
+    ['data', 'start wipe'],
+  ]) {
+    const services = {
+      wipe: { image: HELPER_IMAGE, volumes: [`${source}:/a`], command: 'sh -c "rm -rf /a/*"' },
+      kafka: { image: STUB_KAFKA, volumes: [`${source}:/var/lib/kafka/data`] },
+    };
+    await new Project({ 'compose.yaml': { services, volumes: { data: {} } } }).use(
+      async (project) => {
+        await project.docker('create wipe');
+        await project.docker('run --rm kafka touch /var/lib/kafka/data/real');
+        await project.odradek(line);
+        await run('docker', ['wait', `${project.name}-wipe-1`]);
+        assert.match(
+          await project.docker('run --rm kafka ls /var/lib/kafka/data'),
+          /^real$/m,
+          line,
+        );
+      },
+    );
+  }
+}
+
+/** With `commit`, that release has created the container. */
+async function changeFiles(commit, composeVersion) {
+  const kafka = {
+    image: 'apache/kafka:3.9.0',
+    environment: { KAFKA_LOG_DIRS: '/data/kafka' },
+    volumes: ['./data:/data'],
+  };
+  const files = { 'compose.yaml': { services: { kafka } }, 'data/kafka/meta.properties': 'real' };
+  await new Project(files, composeVersion).use(async (project) => {
+    const path = join(project.directory, 'data/parcels.csv');
+    project.write({ 'data/parcels.csv': 'first' });
+    await project.released(commit, 'up --detach');
+    await produce(project);
+    for (const line of ['start', 'restart', 'up --detach --no-recreate', 'up --detach']) {
+      if (line !== 'restart') await project.odradek('stop');
+      rmSync(path);
+      await project.odradek(line);
+      assert.ok(!existsSync(path), line);
+      assert.ok(await hasRecord(project), line);
+      project.write({ 'data/parcels.csv': 'first' });
+      await project.odradek('up --detach');
+    }
+    // A container without a stale mount is only started.
+    await project.odradek('stop');
+    assert.doesNotMatch(await project.odradek('start'), /odradek:|Recreate/);
+    project.write(Object.fromEntries(ODD_NAMES.map((it) => [`data/${it}`, `<${it}>`])));
+    await project.odradek('up --detach');
+    assert.ok(await hasRecord(project));
+    const shown = await project.odradek([
+      'exec',
+      '-T',
+      'kafka',
+      'cat',
+      ...ODD_NAMES.map((it) => `/data/${it}`),
+    ]);
+    assert.ok(shown.includes(ODD_NAMES.map((it) => `<${it}>`).join('')), shown);
   });
 }
 

@@ -1,0 +1,132 @@
+/** Decides what one command of `odradek compose` does to the existing containers and their records. */
+import { UserError } from '../../base/user-error.ts';
+import { removeCommands } from '../../containers/docker/advice.ts';
+import {
+  createsContainers,
+  dropsAnonymousVolumes,
+} from '../../containers/docker/compose-arguments.ts';
+import type { Definition, Generation } from '../../containers/docker/container-labels.ts';
+import {
+  hashServices,
+  listMounts,
+  type ProjectContainer,
+} from '../../containers/docker/docker-cli.ts';
+import { dataAccessOf } from '../../containers/docker/hidden-data.ts';
+import type { ServicePlan } from '../../containers/docker/project-plan.ts';
+import {
+  definitionOf,
+  hasGenerations,
+  nextGeneration,
+} from '../../containers/docker/record-generations.ts';
+import {
+  findInheritedMount,
+  findStaleMount,
+  reconciledServices,
+  restartedContainers,
+  type Steps,
+  stepsOf,
+} from '../../containers/docker/recreation.ts';
+import { composeWords, type Invocation } from './invocation.ts';
+
+export type PlannedContainers = {
+  /** The containers to remove before the steps. */
+  readonly removed: readonly ProjectContainer[];
+  readonly steps: Steps;
+  readonly generations: ReadonlyMap<string, Generation>;
+  readonly notes: readonly string[];
+};
+
+type WrongMount = {
+  readonly container: ProjectContainer;
+  readonly target: string;
+  /** Whether the command would start the container as it is. */
+  readonly isRestarted: boolean;
+  /** Whether a new container would get the mount too. */
+  readonly isInherited: boolean;
+};
+
+/** `affected` has the services that the command may create or start. */
+export async function planContainers(
+  invocation: Invocation,
+  plans: readonly ServicePlan[],
+  affected: readonly ServicePlan[],
+): Promise<PlannedContainers> {
+  const { args, containers } = invocation;
+  const wrong = await findWrongMounts(invocation, plans, affected);
+  const stale = new Set(wrong.flatMap((it) => (it.isRestarted ? it.container.service : [])));
+  const reconciled = reconciledServices(args, affected);
+  const brokers = plans.filter(hasGenerations);
+  // The user's own command would not recreate these containers, or it is not certain that it would.
+  const isHeld = ({ name }: ServicePlan): boolean =>
+    stale.has(name) || (dropsAnonymousVolumes(args) && args.services === null);
+  const definitions = await definitionsOf(invocation, createsContainers(args) ? brokers : []);
+  const next = (createsContainers(args) || stale.size > 0 ? brokers : []).map((it) => ({
+    plan: it,
+    ...nextGeneration(it, args, containers, isHeld(it) ? undefined : definitions.get(it.name)),
+  }));
+  return {
+    removed: wrong.flatMap((it) => (it.isInherited ? it.container : [])),
+    steps: stepsOf(args, reconciled, containers, [...stale]),
+    generations: new Map(next.map(({ plan, generation }) => [plan.name, generation])),
+    notes: [
+      ...wrong.map(
+        (it) =>
+          `odradek: ${it.container.service} gets a new container, without its earlier mount at ${it.target}`,
+      ),
+      ...next.flatMap(({ plan, notice }) =>
+        notice !== undefined && reconciled.includes(plan) ? `odradek: ${plan.name} ${notice}` : [],
+      ),
+    ],
+  };
+}
+
+/** Resolves to the containers that the command would start or recreate with a mount that they must not have. */
+async function findWrongMounts(
+  { args, project, containers }: Invocation,
+  plans: readonly ServicePlan[],
+  affected: readonly ServicePlan[],
+): Promise<WrongMount[]> {
+  const restarted = restartedContainers(args, containers);
+  const reconciled = reconciledServices(args, affected);
+  const found = containers.map(async (container): Promise<WrongMount[]> => {
+    const plan = affected.find((it) => it.name === container.service);
+    const isRestarted = restarted.includes(container);
+    if (plan === undefined || container.isOneOff || !(isRestarted || reconciled.includes(plan)))
+      return [];
+    const view = dataAccessOf(plan, plans, project.directory);
+    if (view.hidden.size === 0) return [];
+    const mounts = await listMounts(container.name);
+    const inherited = findInheritedMount(view, mounts);
+    if (inherited !== undefined && plan.part === 'broker' && !plan.replacement?.data.survivesDown)
+      throw new UserError(
+        `${args.command} was not run, because ${plan.name} would get Kafka's data at ${inherited} from its container. ` +
+          `Remove that container, with Odradek's records, and then repeat your command:\n` +
+          `    ${removeCommands([container]).join(' && ')}`,
+      );
+    const target = inherited ?? (isRestarted ? findStaleMount(plan, view, mounts) : undefined);
+    return target === undefined
+      ? []
+      : [{ container, target, isRestarted, isInherited: inherited !== undefined }];
+  });
+  return (await Promise.all(found)).flat();
+}
+
+/** Leaves out a service with an invalid field, which Compose reports. */
+async function definitionsOf(
+  invocation: Invocation,
+  brokers: readonly ServicePlan[],
+): Promise<Map<string, Definition>> {
+  const definitions = new Map<string, Definition>();
+  if (brokers.length === 0) return definitions;
+  const { project, compose } = invocation;
+  const hashes = await hashServices(composeWords(invocation));
+  for (const { name } of brokers) {
+    const hash = hashes.get(name);
+    try {
+      if (hash) definitions.set(name, definitionOf(project, name, hash, compose.version));
+    } catch (error) {
+      if (!(error instanceof UserError)) throw error;
+    }
+  }
+  return definitions;
+}

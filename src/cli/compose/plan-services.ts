@@ -1,0 +1,97 @@
+/** Plans a project's services, and leaves Debezium's brokers as the daemon's containers and volumes show them to have run. */
+import { UserError } from '../../base/user-error.ts';
+import {
+  findUnversionedClusters,
+  separateClustersText,
+} from '../../containers/compose/debezium-broker.ts';
+import { removeCommands } from '../../containers/docker/advice.ts';
+import { keptServices } from '../../containers/docker/compose-arguments.ts';
+import { listVolumes } from '../../containers/docker/docker-cli.ts';
+import {
+  hasEarlierData,
+  hasRunAsOdradek,
+  isNewlyReplaced,
+} from '../../containers/docker/earlier-data.ts';
+import { imagePrograms } from '../../containers/docker/image-sources.ts';
+import { planProject, type ServicePlan } from '../../containers/docker/project-plan.ts';
+import { TOOL_SYNTAX } from '../rpk/tool-syntax.ts';
+import { type Invocation, orOffline } from './invocation.ts';
+
+export type PlannedServices = {
+  readonly plans: ServicePlan[];
+  /** The lines that follow the table. */
+  readonly notes: string[];
+};
+
+const EARLIER_DATA = 'the project has a container or data of that image';
+const UNVERSIONED =
+  "it shares a ZooKeeper, which Debezium's image may ignore unless it has a tag such as 2.7";
+
+export async function planServices(invocation: Invocation): Promise<PlannedServices> {
+  const { args, project, containers, advice } = invocation;
+  const plan = (reasons?: ReadonlyMap<string, string>): ServicePlan[] =>
+    planProject(
+      project,
+      keptServices(args, project),
+      { programs: imagePrograms(), tools: TOOL_SYNTAX },
+      reasons,
+    );
+  const first = plan();
+  const forced = args.options.get('replace') ?? [];
+  checkReplaceable(forced, first);
+  const candidates = first.filter((it) => isNewlyReplaced(it) && !forced.includes(it.name));
+  const clusters = findUnversionedClusters(first.filter(({ part }) => part === 'broker'));
+  const volumes =
+    candidates.length + clusters.length === 0 ? [] : await orOffline(args, listVolumes(), []);
+  const isOurs = (it: ServicePlan): boolean =>
+    it.replacement !== undefined &&
+    (forced.includes(it.name) || hasRunAsOdradek(it, project, containers, volumes));
+  const separate = clusters.filter((it) => it.some(isOurs));
+  const unversioned = clusters.flatMap((it) => (separate.includes(it) ? [] : it));
+  const withData = candidates.filter(
+    (it) => !unversioned.includes(it) && hasEarlierData(it, project, containers, volumes),
+  );
+  const reasons = new Map([
+    ...withData.map(({ name }) => [name, EARLIER_DATA] as const),
+    ...unversioned.flatMap((it) => (it.replacement ? [[it.name, UNVERSIONED] as const] : [])),
+  ]);
+  const warnings = separate.map(
+    (it) =>
+      `odradek: warning: ${separateClustersText(it)}. To run real Kafka instead:\n` +
+      `    ${advice.withOption('--keep', namesOf(it))}`,
+  );
+  return {
+    plans: reasons.size === 0 ? first : plan(reasons),
+    notes: [...warnings, ...switchLines(invocation, first, namesOf(withData))],
+  };
+}
+
+function checkReplaceable(names: readonly string[], plans: readonly ServicePlan[]): void {
+  const refused = names.find((name) => !plans.some((it) => it.name === name && it.replacement));
+  if (refused === undefined) return;
+  const reason = plans.find(({ name }) => name === refused)?.keptBecause;
+  throw new UserError(
+    `cannot replace ${refused}, because ${reason ?? 'it is no Kafka service of this project'}`,
+  );
+}
+
+/** Returns the line that says how to replace the brokers which keep their image for their earlier data. */
+function switchLines(
+  { containers, advice }: Invocation,
+  plans: readonly ServicePlan[],
+  kept: readonly string[],
+): string[] {
+  if (kept.length === 0) return [];
+  const real = containers.filter(
+    (it) => !it.isOurs && plans.some(({ name, replacement }) => replacement && name === it.service),
+  );
+  const commands = [...removeCommands(real), advice.withOption('--replace', kept)];
+  return [
+    `odradek: to switch ${kept.join(', ')} to Odradek, with no topics, ` +
+      `and lose any data outside named volumes and bind mounts: ${commands.join(' && ')}`,
+  ];
+}
+
+function namesOf(plans: readonly ServicePlan[]): string[] {
+  return plans.map(({ name }) => name);
+}

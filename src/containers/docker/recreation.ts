@@ -1,0 +1,116 @@
+/**
+ * Finds the containers that a command would recreate or start wrongly, and lets `up` recreate them first. Of Compose's commands,
+ * `run` and `scale` hand no anonymous volume to a new container, and `start` and `restart` never recreate one.
+ */
+import { MOUNTED_CONFIGS } from '../image/container-options.ts';
+import { type ComposeArguments, dropsAnonymousVolumes, hasFlag } from './compose-arguments.ts';
+import type { ContainerMount, ProjectContainer } from './docker-cli.ts';
+import type { DataAccess } from './hidden-data.ts';
+import { isBelow } from './kafka-data.ts';
+import { restoredMounts } from './override-file.ts';
+import type { ServicePlan } from './project-plan.ts';
+
+type Words = readonly string[];
+
+/** The commands of Compose that carry out one command of the user. */
+export type Steps = {
+  /** Their output goes to standard error. */
+  readonly before: readonly Words[];
+  readonly command: Words;
+};
+
+const SCALE_ARGUMENT = /^[^=]+=\d+$/;
+
+/** Returns those of `affected` whose containers Compose recreates if their definitions differ. */
+export function reconciledServices(
+  { command, services, commandOptions }: ComposeArguments,
+  affected: readonly ServicePlan[],
+): ServicePlan[] {
+  if (!/^(?:up|create|run|scale|watch)$/.test(command) || hasFlag(commandOptions, 'no-recreate'))
+    return [];
+  // Compose rejects the command if it names no service or an unknown one.
+  const named = services?.map((it) => it.split('=')[0]!) ?? [];
+  if (named.some((name) => !affected.some((it) => it.name === name))) return [];
+  if (services?.length === 0 && /^(?:run|scale)$/.test(command)) return [];
+  return affected.filter(({ name }) => command !== 'run' || name !== named[0]);
+}
+
+/** Returns the existing containers that the command starts as they are. */
+export function restartedContainers(
+  { command, commandOptions }: ComposeArguments,
+  containers: readonly ProjectContainer[],
+): ProjectContainer[] {
+  const starts =
+    /^(?:start|restart)$/.test(command) ||
+    (command === 'up' && hasFlag(commandOptions, 'no-recreate'));
+  return containers.filter(
+    (it) => starts && !it.isOneOff && (command === 'restart' || !it.isRunning),
+  );
+}
+
+/**
+ * Returns a file beside Kafka's data that a container mounts, and that today's generated file does not. If its source is gone,
+ * Docker fails to start the container, or creates a directory in its place.
+ */
+export function findStaleMount(
+  plan: ServicePlan,
+  view: DataAccess,
+  mounts: readonly ContainerMount[],
+): string | undefined {
+  const current = restoredMounts(plan, view);
+  const parents = [...view.hidden.keys(), MOUNTED_CONFIGS];
+  const targets = mounts.flatMap((it) => (it.type === 'bind' ? it.target : []));
+  return targets.find(
+    (target) =>
+      !plan.mounts.has(target) && !current.has(target) && parents.some((it) => isBelow(target, it)),
+  );
+}
+
+/**
+ * Returns a path at which a container has Kafka's data, and the generated file a `tmpfs`, as in a helper that plain Compose has
+ * created. Compose takes such a `tmpfs` for an anonymous volume, and gives a new container the old one's mount in its place.
+ */
+export function findInheritedMount(
+  view: DataAccess,
+  mounts: readonly ContainerMount[],
+): string | undefined {
+  return mounts.find((it) => view.hidden.has(it.target) && /^(?:bind|volume)$/.test(it.type))
+    ?.target;
+}
+
+/** `stale` has the services that need a new container, although the command would start the old one. */
+export function stepsOf(
+  args: ComposeArguments,
+  reconciled: readonly ServicePlan[],
+  containers: readonly ProjectContainer[],
+  stale: Words,
+): Steps {
+  const { command, rest, services, commandOptions } = args;
+  const typed = [command, ...rest];
+  const flags = (...names: string[]): string[] =>
+    names.flatMap((it) => (hasFlag(commandOptions, it) ? `--${it}` : []));
+  const up = ['up', '--remove-orphans=false', ...flags('dry-run')];
+  if (stale.length > 0)
+    return { before: [[...up, '--no-start', '--no-deps', ...stale]], command: typed };
+  const brokers = reconciled.flatMap(({ name, part, replacement }) =>
+    part === 'broker' && replacement?.data.survivesDown === false
+      ? containers.filter((it) => it.service === name && it.isOurs && !it.isOneOff)
+      : [],
+  );
+  if (!dropsAnonymousVolumes(args) || brokers.length === 0) return { before: [], command: typed };
+  // Compose 2.38 to 5.1 hash a service with an `env_file` differently for `scale`, which would recreate it again after `up`.
+  if (command === 'scale' && services !== null) {
+    if (!services.every((it) => SCALE_ARGUMENT.test(it))) return { before: [], command: typed };
+    const scales = services.map((it) => `--scale=${it}`);
+    const names = services.map((it) => it.split('=')[0]!);
+    return { before: [], command: [...up, '--detach', ...flags('no-deps'), ...scales, ...names] };
+  }
+  // `--no-deps` would change the hash of a service before Compose 2.29.3, so that `run` would recreate it again.
+  const options = flags('build', 'quiet-pull', 'no-deps');
+  const quiet = hasFlag(commandOptions, 'quiet') ? ['--progress=quiet'] : [];
+  const before = [[...quiet, ...up, '--no-start', ...options, ...brokers.map((it) => it.service)]];
+  // After an unknown option, the command may not need these brokers, or fail.
+  const running = brokers.flatMap((it) => (services === null && it.isRunning ? it.service : []));
+  if (running.length > 0) before.push([...quiet, 'start', ...flags('dry-run'), ...running]);
+  return { before, command: typed };
+}
