@@ -1,10 +1,7 @@
 /** Decides what one command of `odradek compose` does to the existing containers and their records. */
 import { UserError } from '../../base/user-error.ts';
 import { removeCommands } from '../../containers/docker/advice.ts';
-import {
-  createsContainers,
-  dropsAnonymousVolumes,
-} from '../../containers/docker/compose-arguments.ts';
+import { createsContainers } from '../../containers/docker/compose-arguments.ts';
 import type { Definition, Generation } from '../../containers/docker/container-labels.ts';
 import {
   hashServices,
@@ -12,15 +9,18 @@ import {
   type ProjectContainer,
 } from '../../containers/docker/docker-cli.ts';
 import { dataAccessOf } from '../../containers/docker/hidden-data.ts';
+import { OWN_VOLUME } from '../../containers/docker/override-file.ts';
 import type { ServicePlan } from '../../containers/docker/project-plan.ts';
 import {
   definitionOf,
+  findVolumeLoss,
   hasGenerations,
   nextGeneration,
 } from '../../containers/docker/record-generations.ts';
 import {
   findInheritedMount,
   findStaleMount,
+  mayNotNeed,
   reconciledServices,
   restartedContainers,
   type Steps,
@@ -51,14 +51,15 @@ export async function planContainers(
   plans: readonly ServicePlan[],
   affected: readonly ServicePlan[],
 ): Promise<PlannedContainers> {
-  const { args, containers } = invocation;
+  const { args, project, containers } = invocation;
   const wrong = await findWrongMounts(invocation, plans, affected);
   const stale = new Set(wrong.flatMap((it) => (it.isRestarted ? it.container.service : [])));
   const reconciled = reconciledServices(args, affected);
+  const losses = await findVolumeLosses(invocation, reconciled);
   const brokers = plans.filter(hasGenerations);
-  // The user's own command would not recreate these containers, or it is not certain that it would.
-  const isHeld = ({ name }: ServicePlan): boolean =>
-    stale.has(name) || (dropsAnonymousVolumes(args) && args.services === null);
+  // Such a broker keeps its generation, because plain Compose may not have recreated Kafka's container.
+  const isHeld = (plan: ServicePlan): boolean =>
+    stale.has(plan.name) || mayNotNeed(args, project, plan);
   const definitions = await definitionsOf(invocation, createsContainers(args) ? brokers : []);
   const next = (createsContainers(args) || stale.size > 0 ? brokers : []).map((it) => ({
     plan: it,
@@ -66,16 +67,17 @@ export async function planContainers(
   }));
   return {
     removed: wrong.flatMap((it) => (it.isInherited ? it.container : [])),
-    steps: stepsOf(args, reconciled, containers, [...stale]),
+    steps: stepsOf(args, project, reconciled, containers, [...stale]),
     generations: new Map(next.map(({ plan, generation }) => [plan.name, generation])),
     notes: [
       ...wrong.map(
         (it) =>
           `odradek: ${it.container.service} gets a new container, without its earlier mount at ${it.target}`,
       ),
-      ...next.flatMap(({ plan, notice }) =>
-        notice !== undefined && reconciled.includes(plan) ? `odradek: ${plan.name} ${notice}` : [],
-      ),
+      ...reconciled.flatMap(({ name }) => {
+        const notice = losses.get(name) ?? next.find(({ plan }) => plan.name === name)?.notice;
+        return notice === undefined ? [] : `odradek: ${name} ${notice}`;
+      }),
     ],
   };
 }
@@ -97,10 +99,14 @@ async function findWrongMounts(
     if (view.hidden.size === 0) return [];
     const mounts = await listMounts(container.name);
     const inherited = findInheritedMount(view, mounts);
-    if (inherited !== undefined && plan.part === 'broker' && !plan.replacement?.data.survivesDown)
+    // Compose may reject an unknown option, and then the container must still exist.
+    if (
+      inherited !== undefined &&
+      (args.services === null || mounts.some((it) => it.type === 'anonymous'))
+    )
       throw new UserError(
         `${args.command} was not run, because ${plan.name} would get Kafka's data at ${inherited} from its container. ` +
-          `Remove that container, with Odradek's records, and then repeat your command:\n` +
+          `Remove that container, whose successor gets none of its anonymous volumes, and then repeat your command:\n` +
           `    ${removeCommands([container]).join(' && ')}`,
       );
     const target = inherited ?? (isRestarted ? findStaleMount(plan, view, mounts) : undefined);
@@ -109,6 +115,23 @@ async function findWrongMounts(
       : [{ container, target, isRestarted, isInherited: inherited !== undefined }];
   });
   return (await Promise.all(found)).flat();
+}
+
+/** Resolves to a notice for each broker whose records end with their anonymous volume. */
+async function findVolumeLosses(
+  { args, containers }: Invocation,
+  reconciled: readonly ServicePlan[],
+): Promise<Map<string, string>> {
+  const losses = new Map<string, string>();
+  for (const plan of reconciled) {
+    const old = containers.find((it) => it.service === plan.name && it.isOurs && !it.isOneOff);
+    const notice = plan.part === 'broker' ? findVolumeLoss(plan, args) : undefined;
+    if (old === undefined || notice === undefined) continue;
+    const mounts = await listMounts(old.name);
+    if (mounts.some((it) => it.type === 'anonymous' && it.target === OWN_VOLUME))
+      losses.set(plan.name, notice);
+  }
+  return losses;
 }
 
 /** Leaves out a service with an invalid field, which Compose reports. */

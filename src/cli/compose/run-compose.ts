@@ -18,7 +18,8 @@ import { entersContainers, guardEntry, isHarmless } from '../../containers/docke
 import { findCompose, listContainers } from '../../containers/docker/docker-cli.ts';
 import { openWorkDirectory } from '../../containers/docker/work-directory.ts';
 import { type ExitStatus, exitLike } from '../../testing/run/foreground-command.ts';
-import { run, runInProject } from './run-in-project.ts';
+import { runInProject } from './run-in-project.ts';
+import { run } from './run-steps.ts';
 
 type Words = readonly string[];
 

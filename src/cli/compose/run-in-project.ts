@@ -30,22 +30,16 @@ import {
   survivesVolumes,
 } from '../../containers/docker/override-file.ts';
 import type { ServicePlan } from '../../containers/docker/project-plan.ts';
-import type { Steps } from '../../containers/docker/recreation.ts';
 import { withUsedProfiles } from '../../containers/docker/used-profiles.ts';
 import { pruneGeneratedFiles, writeGeneratedFile } from '../../containers/docker/work-directory.ts';
 import { parseShortWaits, SHORT_WAITS_VARIABLE } from '../../start/short-waits.ts';
-import {
-  type ExitStatus,
-  INTERRUPTS,
-  runInForeground,
-} from '../../testing/run/foreground-command.ts';
+import type { ExitStatus } from '../../testing/run/foreground-command.ts';
 import { printNote } from '../output.ts';
 import { composeWords, orOffline } from './invocation.ts';
 import { planContainers } from './plan-containers.ts';
 import { planNotes } from './plan-notes.ts';
 import { planServices } from './plan-services.ts';
-
-type Words = readonly string[];
+import { run, runSteps } from './run-steps.ts';
 
 /** `directory` takes the generated file and the build context. */
 export async function runInProject(
@@ -78,7 +72,7 @@ export async function runInProject(
     printNote(it);
   const { removed, steps, generations, notes } = await planContainers(invocation, plans, affected);
   for (const it of [...(hasTable ? tableNotes : []), ...notes]) printNote(it);
-  const creates = createsContainers(args) || steps.before.length > 0;
+  const creates = createsContainers(args) || steps.first !== undefined;
   const isDryRun = hasFlag(options, 'dry-run') || hasFlag(commandOptions, 'dry-run');
   // A name without an owner would be looked up among Docker's official images.
   const isPulled = !isPresent && given?.includes('/') === true;
@@ -103,39 +97,19 @@ export async function runInProject(
   });
   const words = composeWords(invocation, writeGeneratedFile(directory, project.name, text));
   await pruneGeneratedFiles(directory, listConfigFiles);
-  for (const it of isDryRun ? [] : removed) await removeContainer(it);
-  const validity = needsValidFiles(args, project)
-    ? await run([...words, 'config', '--quiet', ...(args.services ?? [])])
-    : 0;
-  const status = validity === 0 ? await runSteps(words, steps) : validity;
+  const named = removed.length > 0 ? [] : (args.services ?? []);
+  const validity =
+    needsValidFiles(args, project) || removed.length > 0
+      ? await run([...words, 'config', '--quiet', ...named])
+      : 0;
+  for (const it of isDryRun || validity !== 0 ? [] : removed) await removeContainer(it);
+  const status = validity === 0 ? await runSteps(invocation, words, steps) : validity;
   if (status === 0 && deletesVolumes(args))
     await reportSpared(
       project,
       affectedServices(args, project, plans).filter((it) => spared.includes(it)),
     );
   return status;
-}
-
-export function run(command: Words): Promise<ExitStatus> {
-  return runInForeground(command, process.env, { output: 'inherit', note: printNote });
-}
-
-/** Stops at the first step that fails. Only the user's own command writes to standard output. */
-async function runSteps(compose: Words, { before, command }: Steps): Promise<ExitStatus> {
-  // The user's own command warns of orphans.
-  const environment = { ...process.env, COMPOSE_IGNORE_ORPHANS: 'true' };
-  for (const step of before) {
-    let interrupt: NodeJS.Signals | undefined;
-    const status = await runInForeground([...compose, ...step], environment, {
-      output: 'stderr',
-      note: printNote,
-      onSignal: (it) => {
-        if (INTERRUPTS.includes(it)) interrupt = it;
-      },
-    });
-    if (interrupt !== undefined || status !== 0) return interrupt ?? status;
-  }
-  return run([...compose, ...command]);
 }
 
 async function reportSpared(

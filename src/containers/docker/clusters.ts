@@ -134,8 +134,9 @@ export function withDependencies(names: readonly string[], all: Services): Set<s
   for (const name of found) {
     const service = all.find((it) => it.name === name);
     if (service === undefined) continue;
-    const { dependsOn, links, volumesFrom, networkMode } = service;
-    for (const it of [...dependsOn, ...links, ...volumesFrom]) found.add(it.split(':')[0]!);
+    const { dependsOn, links, volumesFrom, networkMode, namespaceOwners = [] } = service;
+    for (const it of [...dependsOn, ...links, ...volumesFrom, ...namespaceOwners])
+      found.add(it.split(':')[0]!);
     if (networkMode.startsWith('service:')) found.add(networkMode.slice('service:'.length));
   }
   return found;

@@ -100,9 +100,34 @@ export function startsContainers({ command }: ComposeArguments): boolean {
   return /^(?:up|run|start|restart|scale|watch)$/.test(command);
 }
 
-/** Returns whether the command would not hand a container's anonymous volumes to the container that replaces it. */
-export function dropsAnonymousVolumes({ command }: ComposeArguments): boolean {
-  return /^(?:run|scale)$/.test(command);
+/**
+ * Returns whether the command recreates a service only if its definition has changed, and then hands on none of its anonymous
+ * volumes. That is so in `run` and `scale`, and for the dependencies in `up --renew-anon-volumes SERVICE`.
+ */
+export function dropsAnonymousVolumes(args: ComposeArguments, service: string): boolean {
+  if (/^(?:run|scale)$/.test(args.command)) return true;
+  return (
+    hasFlag(args.commandOptions, 'renew-anon-volumes') &&
+    !isRecreatedWith('renew-anon-volumes', args, service)
+  );
+}
+
+/** Returns whether the command certainly recreates a service, by a flag that applies to the services that the command names. */
+export function isRecreatedWith(
+  flag: 'force-recreate' | 'renew-anon-volumes',
+  { services, commandOptions }: ComposeArguments,
+  service: string,
+): boolean {
+  if (services === null) return false;
+  if (services.length === 0 || services.includes(service)) return hasFlag(commandOptions, flag);
+  const isGiven = flag === 'force-recreate' || hasFlag(commandOptions, flag);
+  return isGiven && hasFlag(commandOptions, 'always-recreate-deps');
+}
+
+/** Returns the number of containers that the command sets for each service. */
+export function scalesOf({ command, rest, commandOptions }: ComposeArguments): Map<string, number> {
+  const texts = command === 'scale' ? rest : (commandOptions.get('scale') ?? []);
+  return new Map(texts.map((it) => it.split('=')).map(([name, count]) => [name!, Number(count)]));
 }
 
 export function deletesVolumes({ command, commandOptions }: ComposeArguments): boolean {

@@ -12,6 +12,7 @@ import {
   createsContainers,
   deletesVolumes,
   hasFlag,
+  scalesOf,
   startsContainers,
 } from './compose-arguments.ts';
 import type { ProjectContainer } from './docker-cli.ts';
@@ -168,17 +169,14 @@ function refuseRealVolumes(
 
 /** The replicas of a service would all get the same node id. */
 function refuseScaling(
-  { command, rest, commandOptions }: ComposeArguments,
+  args: ComposeArguments,
   plans: readonly ServicePlan[],
   advice: Advice,
 ): void {
-  const scaled = (command === 'scale' ? rest : (commandOptions.get('scale') ?? [])).flatMap(
-    (text) => {
-      const [name, count] = text.split('=');
-      const plan = plans.find((it) => it.name === name);
-      return Number(count) > 1 && plan?.part === 'broker' && plan.replacement ? plan.name : [];
-    },
-  );
+  const scaled = [...scalesOf(args)].flatMap(([name, count]) => {
+    const plan = plans.find((it) => it.name === name);
+    return count > 1 && plan?.part === 'broker' && plan.replacement ? plan.name : [];
+  });
   if (scaled.length > 0)
     throw new UserError(
       `cannot scale the broker ${scaled[0]}: give each broker a service of its own, or run the file's image:\n` +

@@ -34,6 +34,8 @@ export type ProjectContainer = {
   readonly isOurs: boolean;
   /** Also true while it is paused or restarting. */
   readonly isRunning: boolean;
+  /** Whether it has never been started. */
+  readonly isNew?: boolean;
   /** Whether `run` has created it. */
   readonly isOneOff?: boolean;
   /** The image in whose place it runs Odradek. */
@@ -90,7 +92,12 @@ export async function listContainers(project: string): Promise<ProjectContainer[
       line.split('\t');
     const [oneOff, ...generation] = others;
     const isRunning = /^(?:running|paused|restarting)$/.test(state);
-    const facts = { isOurs: replaces !== '', isRunning, isOneOff: oneOff === 'True' };
+    const facts = {
+      isOurs: replaces !== '',
+      isRunning,
+      isNew: state === 'created',
+      isOneOff: oneOff === 'True',
+    };
     return { name, image, service, replaces, ...facts, generation: parseGeneration(generation) };
   });
 }

@@ -43,11 +43,13 @@ export function isOtherFile(path: string): boolean {
  *
  * @param directories The known data directories of the host.
  * @param covered The container's other mount points.
+ * @param isSplit Whether a directory's own entries are wanted in its place.
  */
 export function otherEntries(
   mount: BindMount,
   directories: readonly string[],
   covered: readonly string[],
+  isSplit: (target: string) => boolean,
 ): OtherEntry[] {
   const isKnown = directories.some((it) => isWithin(it, mount.source));
   const entries = listing(mount.source);
@@ -70,9 +72,10 @@ export function otherEntries(
       children === null ||
       hasMarker(children) ||
       directories.some((it) => isWithin(source, it)) ||
-      covered.some((it) => isBelow(it, target));
+      covered.some((it) => isBelow(it, target)) ||
+      isSplit(target);
     return isMixed
-      ? otherEntries({ target, source }, directories, covered)
+      ? otherEntries({ target, source }, directories, covered, isSplit)
       : { target, source, kind: 'plain' };
   });
 }

@@ -23,7 +23,7 @@ import type { Replacement } from './replacement.ts';
 import { restoredConfig } from './restored-config.ts';
 
 /** No replaced image declares a volume at this path, so real Kafka never inherits Odradek's data. */
-const OWN_VOLUME = '/var/lib/odradek';
+export const OWN_VOLUME = '/var/lib/odradek';
 
 export type OverrideSettings = {
   readonly image: string;

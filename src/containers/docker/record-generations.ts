@@ -6,7 +6,12 @@
 import { createHash, randomUUID } from 'node:crypto';
 import type { ComposeProject } from '../compose/file/project.ts';
 import { zookeeperConnectOf } from './clusters.ts';
-import { type ComposeArguments, dropsAnonymousVolumes, hasFlag } from './compose-arguments.ts';
+import {
+  type ComposeArguments,
+  dropsAnonymousVolumes,
+  isRecreatedWith,
+  scalesOf,
+} from './compose-arguments.ts';
 import { type Definition, type Generation, NO_DEFINITION } from './container-labels.ts';
 import type { ProjectContainer } from './docker-cli.ts';
 import type { ServicePlan } from './project-plan.ts';
@@ -18,8 +23,7 @@ export type NextGeneration = {
 };
 
 const UNKNOWN_CHANGE =
-  'keeps its records, because another version of Compose or Odradek has created its container. ' +
-  "If you have changed its service since, Kafka's would be gone";
+  'keeps its records, although its service may have changed: another version of Compose or Odradek has created its container';
 
 /** The volume of a broker with ZooKeeper also holds the topics, configs and ACLs that ZooKeeper would keep. */
 export function hasGenerations(plan: ServicePlan): boolean {
@@ -54,18 +58,16 @@ export function nextGeneration(
   if (old === undefined)
     return { generation: plan.replacement?.data.survivesDown ? renewed : generation };
   // Kafka's data may lie in an anonymous volume.
-  if (plan.replacement?.data.lostAt === undefined && !dropsAnonymousVolumes(args))
+  if (plan.replacement?.data.lostAt === undefined && !dropsAnonymousVolumes(args, plan.name))
     return { generation };
   const lost = (reason: string): NextGeneration => ({
     generation: renewed,
-    notice: `loses its records, as Kafka would, because ${reason}`,
+    notice: lossText(reason),
   });
-  if (isForced(plan, args)) return lost('its container is recreated');
+  if (isRecreatedWith('force-recreate', args, plan.name)) return lost('its container is recreated');
   if (definition === undefined || definition.hash === before.definition.hash) return { generation };
-  if (isComparable(before.definition, definition))
-    return before.definition.source === definition.source
-      ? { generation }
-      : lost('its service has changed');
+  if (before.definition.source === definition.source) return { generation };
+  if (isComparable(before.definition, definition)) return lost('its service has changed');
   if (old.replaces !== undefined && old.replaces !== plan.image)
     return lost('its image has changed');
   return { generation, notice: before.definition.hash === '' ? undefined : UNKNOWN_CHANGE };
@@ -79,8 +81,23 @@ function isComparable(before: Definition, now: Definition): boolean {
   return before.source !== '' && before.composeVersion === now.composeVersion;
 }
 
-function isForced({ name }: ServicePlan, { services, commandOptions }: ComposeArguments): boolean {
-  if (services === null) return false;
-  const isNamed = services.length === 0 || services.includes(name);
-  return hasFlag(commandOptions, isNamed ? 'force-recreate' : 'always-recreate-deps');
+/**
+ * Returns why a broker's container ends without a successor that inherits its anonymous volume, if it does. The result completes
+ * "the broker …", and is only true if the container has its records in such a volume.
+ */
+export function findVolumeLoss(
+  { name, replacement }: ServicePlan,
+  args: ComposeArguments,
+): string | undefined {
+  if (replacement === undefined)
+    return "loses Odradek's records, because it gets its own image again";
+  const reason =
+    (replacement.data.survivesDown && 'its data now lies in a named volume or a bind mount') ||
+    (scalesOf(args).get(name) === 0 && 'its container is removed') ||
+    (isRecreatedWith('renew-anon-volumes', args, name) && 'its anonymous volumes are renewed');
+  return reason ? lossText(reason) : undefined;
+}
+
+function lossText(reason: string): string {
+  return `loses its records, as Kafka would, because ${reason}`;
 }

@@ -1,7 +1,8 @@
 /**
  * Finds the containers that a command would recreate or start wrongly, and lets `up` recreate them first. Of Compose's commands,
- * `run` and `scale` hand no anonymous volume to a new container, and `start` and `restart` never recreate one.
+ * `run`, `scale` and `up -V` hand no anonymous volume to a new container, and `start` and `restart` never recreate one.
  */
+import type { ComposeProject } from '../compose/file/project.ts';
 import { MOUNTED_CONFIGS } from '../image/container-options.ts';
 import { type ComposeArguments, dropsAnonymousVolumes, hasFlag } from './compose-arguments.ts';
 import type { ContainerMount, ProjectContainer } from './docker-cli.ts';
@@ -14,12 +15,14 @@ type Words = readonly string[];
 
 /** The commands of Compose that carry out one command of the user. */
 export type Steps = {
-  /** Their output goes to standard error. */
-  readonly before: readonly Words[];
+  /** A command that only recreates containers, and leaves the new ones stopped. Its output goes to standard error. */
+  readonly first?: Words;
   readonly command: Words;
+  /** The running brokers that `first` may recreate. They must run again afterwards, even if `command` does not start them. */
+  readonly running: readonly ServicePlan[];
 };
 
-const SCALE_ARGUMENT = /^[^=]+=\d+$/;
+const SCALE_ARGUMENT = /^[^=]+=[+-]?\d+$/;
 
 /** Returns those of `affected` whose containers Compose recreates if their definitions differ. */
 export function reconciledServices(
@@ -78,39 +81,70 @@ export function findInheritedMount(
     ?.target;
 }
 
+/** Returns whether the command may leave a broker alone, because it has an unknown option or lacks the broker's profile. */
+export function mayNotNeed(
+  args: ComposeArguments,
+  project: ComposeProject,
+  { name, profiles }: ServicePlan,
+): boolean {
+  if (!dropsAnonymousVolumes(args, name)) return false;
+  const active = activeProfiles(args, project);
+  return (
+    args.services === null || (profiles.length > 0 && !profiles.some((it) => active.includes(it)))
+  );
+}
+
 /** `stale` has the services that need a new container, although the command would start the old one. */
 export function stepsOf(
   args: ComposeArguments,
+  project: ComposeProject,
   reconciled: readonly ServicePlan[],
   containers: readonly ProjectContainer[],
   stale: Words,
 ): Steps {
   const { command, rest, services, commandOptions } = args;
-  const typed = [command, ...rest];
+  const typed = { command: [command, ...rest], running: [] };
   const flags = (...names: string[]): string[] =>
     names.flatMap((it) => (hasFlag(commandOptions, it) ? `--${it}` : []));
   const up = ['up', '--remove-orphans=false', ...flags('dry-run')];
-  if (stale.length > 0)
-    return { before: [[...up, '--no-start', '--no-deps', ...stale]], command: typed };
-  const brokers = reconciled.flatMap(({ name, part, replacement }) =>
-    part === 'broker' && replacement?.data.survivesDown === false
-      ? containers.filter((it) => it.service === name && it.isOurs && !it.isOneOff)
-      : [],
+  if (stale.length > 0) return { ...typed, first: [...up, '--no-start', '--no-deps', ...stale] };
+  const containerOf = ({ name }: ServicePlan): ProjectContainer | undefined =>
+    containers.find((it) => it.service === name && it.isOurs && !it.isOneOff);
+  const brokers = reconciled.filter(
+    (it) =>
+      it.part === 'broker' &&
+      it.replacement?.data.survivesDown === false &&
+      dropsAnonymousVolumes(args, it.name) &&
+      containerOf(it),
   );
-  if (!dropsAnonymousVolumes(args) || brokers.length === 0) return { before: [], command: typed };
+  if (brokers.length === 0) return typed;
   // Compose 2.38 to 5.1 hash a service with an `env_file` differently for `scale`, which would recreate it again after `up`.
   if (command === 'scale' && services !== null) {
-    if (!services.every((it) => SCALE_ARGUMENT.test(it))) return { before: [], command: typed };
+    if (!services.every((it) => SCALE_ARGUMENT.test(it))) return typed;
     const scales = services.map((it) => `--scale=${it}`);
     const names = services.map((it) => it.split('=')[0]!);
-    return { before: [], command: [...up, '--detach', ...flags('no-deps'), ...scales, ...names] };
+    return { ...typed, command: [...up, '--detach', ...flags('no-deps'), ...scales, ...names] };
   }
-  // `--no-deps` would change the hash of a service before Compose 2.29.3, so that `run` would recreate it again.
-  const options = flags('build', 'quiet-pull', 'no-deps');
-  const quiet = hasFlag(commandOptions, 'quiet') ? ['--progress=quiet'] : [];
-  const before = [[...quiet, ...up, '--no-start', ...options, ...brokers.map((it) => it.service)]];
-  // After an unknown option, the command may not need these brokers, or fail.
-  const running = brokers.flatMap((it) => (services === null && it.isRunning ? it.service : []));
-  if (running.length > 0) before.push([...quiet, 'start', ...flags('dry-run'), ...running]);
-  return { before, command: typed };
+  // Before Compose 2.29.3, a service's hash covers its dependencies, so `up` must select the same ones as the user's command.
+  const first = [
+    ...activeProfiles(args, project).map((it) => `--profile=${it}`),
+    ...(hasFlag(commandOptions, 'quiet') ? ['--progress=quiet'] : []),
+    ...up,
+    '--no-start',
+    ...flags('build', 'quiet-pull', 'no-deps'),
+    ...brokers.map(({ name }) => name),
+  ];
+  return { ...typed, first, running: brokers.filter((it) => containerOf(it)!.isRunning) };
+}
+
+/** A command also activates the profiles of the services that it names. */
+function activeProfiles({ services }: ComposeArguments, project: ComposeProject): Words {
+  const named = project.inactive.filter(({ name }) =>
+    services?.some((it) => it.split('=')[0] === name),
+  );
+  const inactive = project.inactive.flatMap(({ profiles }) => profiles);
+  const enabled = project.services
+    .flatMap(({ profiles }) => profiles)
+    .filter((it) => !inactive.includes(it));
+  return [...new Set([...enabled, ...named.flatMap(({ profiles }) => profiles)])];
 }

@@ -39,7 +39,9 @@ export function restoreEntries(
   for (const mount of mounts) {
     const use = new MountUse(mount, script, [...service.environment.values()]);
     const leftOut: string[] = [];
-    for (const { target, source, kind } of otherEntries(mount, directories, covered)) {
+    for (const { target, source, kind } of otherEntries(mount, directories, covered, (it) =>
+      use.changesPartOf(it),
+    )) {
       const isChanged = use.changes(target);
       if (kind === 'plain' && (!isChanged || use.reads(target))) {
         result.restored.set(target, source);
@@ -63,16 +65,24 @@ class MountUse {
   private readonly mount: BindMount;
   private readonly script: ScriptPaths;
   private readonly variables: readonly string[];
-  /** The paths that the script reads without having written them. */
   private readonly read: readonly string[];
+  /** The single paths that the script creates or changes. */
+  private readonly written: readonly string[];
 
   constructor(mount: BindMount, script: ScriptPaths, values: readonly string[]) {
     this.mount = mount;
     this.script = script;
     this.variables = values.filter((it) => it.startsWith('/') && this.exists(it));
-    this.read = script.read.filter(
-      (it) => !script.written.includes(it) && (isPattern(it) || this.exists(it)),
-    );
+    this.read = script.read.filter((it) => isPattern(it) || this.exists(it));
+    // A script that tests for a file usually writes it only if it is missing.
+    const written = script.written.filter((it) => !(script.tested.includes(it) && this.exists(it)));
+    // A copy into a directory changes only the file that it creates there.
+    const files = written.filter((it) => !this.isDirectory(it));
+    this.written = [
+      ...script.changed,
+      ...files,
+      ...script.created.filter((it) => !this.exists(it)),
+    ];
   }
 
   reads(entry: string): boolean {
@@ -80,12 +90,17 @@ class MountUse {
   }
 
   changes(entry: string): boolean {
-    const { changedTrees, removed, changed, written, created } = this.script;
-    const inside = [...changed, ...written, ...created.filter((it) => !this.exists(it))];
+    const { changedTrees, removed } = this.script;
     return (
       [...changedTrees, ...removed].some((it) => relationOf(it, entry) !== null) ||
-      inside.some((it) => isAtOrBelow(it, [entry]))
+      this.written.some((it) => isAtOrBelow(it, [entry]))
     );
+  }
+
+  /** Returns whether the script changes a directory, but may leave some of its entries alone. */
+  changesPartOf(directory: string): boolean {
+    const trees = [...this.script.changedTrees, ...this.script.removed];
+    return !trees.some((it) => isAtOrAbove(it, directory)) && this.changes(directory);
   }
 
   /** Returns whether the service may need an entry that it does not get. */
@@ -97,21 +112,18 @@ class MountUse {
     return !(onlyPrepares && prepares) || this.read.some((it) => relationOf(it, entry) !== null);
   }
 
-  /** Returns the host's directories that the script works in, and neither creates nor removes. */
+  /** Returns the host's directories that the script works in. A mount point cannot be removed, or have a colon. */
   expectedDirectories(leftOut: readonly string[]): string[] {
-    const { changedTrees, changed, written, removed, created } = this.script;
-    const named = [...changedTrees, ...changed, ...written].flatMap((it) => [
-      it,
-      posix.dirname(it),
-    ]);
-    // A mount point cannot be removed.
-    const isOwn = (path: string): boolean =>
-      removed.some((it) => /above|same/.test(relationOf(it, path) ?? '')) ||
-      created.some((it) => isAtOrBelow(it, [path]));
+    const { changedTrees, removed } = this.script;
+    const named = [...changedTrees, ...this.written].flatMap((it) => [it, posix.dirname(it)]);
     return [...new Set([...leftOut, ...named])]
-      .filter((it) => it.startsWith(`${this.mount.target}/`) && !isOwn(it))
-      .filter((it) => this.exists(it) && statSync(this.hostPath(it)).isDirectory())
+      .filter((it) => it !== this.mount.target && !it.includes(':') && this.isDirectory(it))
+      .filter((it) => !removed.some((tree) => isAtOrAbove(tree, it)))
       .sort();
+  }
+
+  private isDirectory(path: string): boolean {
+    return this.exists(path) && statSync(this.hostPath(path)).isDirectory();
   }
 
   private exists(path: string): boolean {
@@ -125,4 +137,8 @@ class MountUse {
 
 function isAtOrBelow(pattern: string, paths: readonly string[]): boolean {
   return paths.some((it) => /same|below/.test(relationOf(pattern, it) ?? ''));
+}
+
+function isAtOrAbove(pattern: string, path: string): boolean {
+  return /same|above/.test(relationOf(pattern, path) ?? '');
 }

@@ -4,7 +4,7 @@
  */
 import { posix } from 'node:path';
 import type { ComposeService } from '../compose/file/service.ts';
-import { scriptText, withVariables } from '../compose/script-text.ts';
+import { scriptText } from '../compose/script-text.ts';
 
 /** Each path is absolute, and may be a pattern with `*`, `?` or `{a,b}`. */
 export type ScriptPaths = {
@@ -18,6 +18,8 @@ export type ScriptPaths = {
   readonly removed: string[];
   /** The arguments of `mkdir`. */
   readonly created: string[];
+  /** The arguments of `test`, on which a write may depend. */
+  readonly tested: string[];
   /** Every other word, except the arguments of commands that only report on a path. */
   readonly read: string[];
   /** Whether every command only prepares files, as `mkdir` and `chown` do, or reports on them. */
@@ -29,17 +31,37 @@ type Words = readonly string[];
 /** The words in front of a command's name. Compose's own words are unquoted, as in `sh -c mkdir /a`. */
 const PREFIX =
   /^(?:(?:\S*\/)?(?:ba|da|a)?sh|-.*|sudo|exec|env|busybox|export|if|then|else|elif|do|!|\{|\w+=.*)$/;
-const REPORTS = /^(?:ls|echo|printf|stat|du|df|id|pwd|test|\[\[?|set|true|:|exit|fi|done|\})$/;
+const REPORTS =
+  /^(?:ls|echo|printf|stat|du|df|id|whoami|date|pwd|sleep|sync|umask|set|true|:|exit|fi|done|\})$/;
 const REDIRECTION = /\d?(>>?|<)\s*([^\s<>]+)/g;
+const QUOTED = /(-\w*c\s+)?(?:"[^"\n]*"|'[^'\n]*')/g;
 const RECURSIVE = /^-(?:[a-z]*R|-recursive)/;
 
 export function scriptPaths(service: ComposeService): ScriptPaths {
   const reader = new ScriptReader(service);
-  const text = withVariables(scriptText(service), service).replace(/\\\r?\n|\d?>&\d|["']/g, (it) =>
-    /["']/.test(it) ? '' : ' ',
-  );
+  const text = withoutSubstitutions(scriptText(service))
+    .replace(/\\\r?\n|\d?>&\d/g, ' ')
+    // The operators of a string are text, unless it is the script of another shell.
+    .replace(QUOTED, (it, option) => (option ? it : it.replace(/[<>;&|]/g, ' ')))
+    .replace(/["']/g, '');
   for (const command of text.split(/[;&|\n()`]/)) reader.read(command);
   return reader.paths;
+}
+
+/** Moves each command substitution in front of its line, so that it does not end the command that contains it. */
+function withoutSubstitutions(script: string): string {
+  return script.replace(/.+/g, (line) => {
+    const inner: string[] = [];
+    let rest = line.replace(/\$\(pwd\)|`pwd`|\$PWD\b/g, '.');
+    for (let before = ''; before !== rest; ) {
+      before = rest;
+      rest = rest.replace(/\$\(([^()]*)\)|`([^`]*)`/g, (_, text = '', other = '') => {
+        inner.push(text + other);
+        return '_';
+      });
+    }
+    return [...inner, rest].join('\n');
+  });
 }
 
 /** Returns where the paths that match `pattern` lie in relation to `path`, or null if they are unrelated. */
@@ -74,15 +96,19 @@ class ScriptReader {
     written: [],
     removed: [],
     created: [],
+    tested: [],
     read: [],
     onlyPrepares: true,
   };
   private readonly mountPoints: Words;
-  /** The values that assignments and `for` loops have given to variables. */
-  private readonly variables: Map<string, Words> = new Map();
+  /** The values that the container, assignments and `for` loops have given to variables. */
+  private readonly variables: Map<string, Words>;
   private directory: string;
 
-  constructor({ workingDir, mounts }: ComposeService) {
+  constructor({ workingDir, mounts, environment }: ComposeService) {
+    this.variables = new Map(
+      [...environment].map(([name, it]) => [name, it.match(/\S+/g) ?? ['']]),
+    );
     this.directory = posix.resolve('/', workingDir);
     this.mountPoints = [...mounts.keys()];
   }
@@ -115,6 +141,8 @@ class ScriptReader {
     else if (name === 'sed' && has(/^-i/)) this.add(changed, operands);
     else if (name === 'mkdir' || (name === 'install' && has(/^-\w*d/))) this.add(created, operands);
     else if (name === 'rm' || name === 'rmdir') this.add(removed, operands);
+    else if (/^(?:test|\[\[?)$/.test(name)) this.add(this.paths.tested, operands);
+    else if (name === 'cp' && has(/^-(?:[a-z]*n|-no-clobber)/)) this.add(read, operands);
     else if (name === 'cp' || name === 'mv') this.readCopy(operands, name === 'mv');
     else if (name === 'find' && has(/^(?:-delete|rm)$/)) this.add(removed, args.slice(0, 1));
     else if (name === 'find' && has(/^ch(?:own|mod|grp)$/))
@@ -136,11 +164,13 @@ class ScriptReader {
     this.add(written, [target, ...sources.map((it) => posix.join(target, posix.basename(it)))]);
   }
 
-  /** Returns a word once for each value of its first known variable. */
+  /** Returns a word once for each value of its first variable, which may have a default. */
   private expand(word: string): Words {
-    const found = /\$\{?(\w+)\}?/.exec(word);
-    const values = this.variables.get(found?.[1] ?? '');
-    return values?.map((it) => word.replace(found![0], () => it)) ?? [word];
+    const found = /\$(\w+)|\$\{(\w+)(?::?-([^{}]*))?\}/.exec(word);
+    if (found === null) return [word];
+    const [all, bare, braced, fallback = all] = found;
+    const values = this.variables.get(bare ?? braced!) ?? [fallback];
+    return values.map((it) => word.replace(all, () => it));
   }
 
   private add(list: string[], words: Words): void {

@@ -18,6 +18,7 @@ type Docker = {
   readonly services?: object;
   /** The targets of the bind mounts of each container. */
   readonly binds?: readonly string[];
+  readonly hasAnonymousVolume?: boolean;
 };
 type Outcome = { commands: string[]; generated: string; error: string };
 
@@ -34,9 +35,15 @@ afterEach(() => {
   syncBuiltinESMExports();
 });
 
-function answerTo(args: readonly string[], { stopped = '', isPodman, binds = [] }: Docker): string {
+function answerTo(args: readonly string[], docker: Docker): string {
+  const { stopped = '', isPodman, binds = [], hasAnonymousVolume } = docker;
   if (args[0] === 'container')
-    return JSON.stringify(binds.map((it) => ({ Type: 'bind', Destination: it })));
+    return JSON.stringify([
+      ...binds.map((it) => ({ Type: 'bind', Destination: it })),
+      ...(hasAnonymousVolume
+        ? [{ Type: 'volume', Name: 'a'.repeat(64), Destination: '/own' }]
+        : []),
+    ]);
   if (args[0] === '--version' && isPodman) return 'podman version 4.3.1\n';
   if (args[0] === 'compose') return '2.40.0\n';
   if (args[0] === 'version') return 'linux/amd64\n';
@@ -199,11 +206,7 @@ it.each<[string, Docker, string[]]>([
     { stopped: OURS },
     [`${UP} --dry-run --no-start kafka`, 'run --dry-run tests'],
   ],
-  [
-    'run --later tests',
-    { stopped: RUNNING },
-    [`${UP} --no-start kafka`, 'start kafka', 'run --later tests'],
-  ],
+  ['run --later tests', { stopped: RUNNING }, [`${UP} --no-start kafka`, 'run --later tests']],
   [
     'scale tests=2 db=0',
     { stopped: OURS },
@@ -213,6 +216,16 @@ it.each<[string, Docker, string[]]>([
     'scale --no-deps kafka=1',
     { stopped: OURS },
     [`${UP} --detach --no-deps --scale=kafka=1 kafka`],
+  ],
+  ['up -V tests', { stopped: OURS }, [`${UP} --no-start kafka`, 'up -V tests']],
+  ['scale tests=+2', { stopped: OURS }, [`${UP} --detach --scale=tests=+2 tests`]],
+  [
+    'run tests',
+    {
+      stopped: OURS,
+      services: { ...WITH_TESTS, tests: { image: 'node', pid: 'service:kafka', profiles: ['t'] } },
+    },
+    [`--profile=t ${UP} --no-start kafka`, 'run tests'],
   ],
   ['run tests', { stopped: OURS, isFileInvalid: true }, [`${UP} --no-start kafka`]],
 ])('odradek compose %s with %j lets up recreate the broker: %j', async (line, docker, commands) => {
@@ -233,6 +246,9 @@ it.each<[string, Docker]>([
   ['scale db=2', {}],
   ['scale tests=many', {}],
   ['up', {}],
+  ['up -V', {}],
+  ['up -V kafka tests', {}],
+  ['up -V --always-recreate-deps tests', {}],
   ['start', {}],
 ])(
   'odradek compose %s with %j, which endangers no records, runs as typed',
@@ -270,9 +286,13 @@ const WITH_HELPER = {
 };
 
 it.each<[string, string, string[]]>([
-  ['up -d', '/a', ['docker rm --force shop-fix-1', 'up -d']],
-  ['start', '/a', ['docker rm --force shop-fix-1', `${UP} --no-start --no-deps fix`, 'start']],
-  ['up --dry-run', '/a', ['up --dry-run']],
+  ['up -d', '/a', ['config --quiet', 'docker rm --force shop-fix-1', 'up -d']],
+  [
+    'start',
+    '/a',
+    ['config --quiet', 'docker rm --force shop-fix-1', `${UP} --no-start --no-deps fix`, 'start'],
+  ],
+  ['up --dry-run', '/a', ['config --quiet', 'up --dry-run']],
   ['up -d db', '/a', ['up -d db']],
   ['up -d', '/b', ['up -d']],
 ])(
@@ -283,17 +303,26 @@ it.each<[string, string, string[]]>([
   },
 );
 
-it("does not remove a broker's container with its records, although it has Kafka's data", async () => {
-  const services = { kafka: { image: 'confluentinc/cp-kafka', volumes: ['./a:/var/lib/kafka'] } };
-  expect(await compose('up', { services, stopped: OURS, binds: ['/var/lib/kafka'] })).toMatchObject(
-    {
-      commands: [],
-      error: expect.stringMatching(
-        /would get Kafka's data at \/var\/lib\/kafka .*\n +docker rm --force shop-kafka-1$/,
-      ),
-    },
-  );
-});
+it.each<[string, Docker, string[], RegExp]>([
+  [
+    'up',
+    { hasAnonymousVolume: true },
+    [],
+    /would get Kafka's data at \/a .*\n +docker rm --force shop-fix-1$/,
+  ],
+  ['up --typo', {}, [], /would get Kafka's data/],
+  ['up', { isFileInvalid: true }, ['config --quiet'], /^exit 15$/],
+])(
+  "odradek compose %s with %j does not remove a container that has Kafka's data",
+  async (line, docker, commands, error) => {
+    expect(
+      await compose(line, { services: WITH_HELPER, stopped: HELPER, binds: ['/a'], ...docker }),
+    ).toMatchObject({
+      commands,
+      error: expect.stringMatching(error),
+    });
+  },
+);
 
 it('advises a command that works after npx, and after variables for one command', async () => {
   vi.stubEnv('npm_lifecycle_event', 'npx');

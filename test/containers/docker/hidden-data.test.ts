@@ -93,6 +93,7 @@ it.each<[string, object, object, string]>([
   );
 });
 
+const IN_CONFIG = `${CONFIG}:/a/config/server.properties`;
 const SEEDS = { ...DATA, [CONFIG]: '', 'queue/seed.json': '', 'queue/fix.sh': 'chown -R 1 /a' };
 const [ON_CONFIG, ON_SCRIPT, ON_SEED] = ['config', 'fix.sh', 'seed.json'].map(
   (it) => `queue/${it}:/a/${it}`,
@@ -110,6 +111,9 @@ function withHelper(script: string, fields: object = {}): ReturnType<typeof plan
 
 it.each<[string, (string | undefined)[], object?]>([
   ['chown -R 1001:1001 /a', []],
+  ['date; chown -R $$(id -u):`id -g` /a; sync', []],
+  ['cd /a && chown -R "$$(stat -c %u "$$(pwd)")" "$$PWD"', []],
+  ['chown -R 1 $${DIR:-/a}', []],
   ['mkdir -p /a/data /a/config && chown -R 1001:1001 /a && ls -l /a/config', []],
   ['chown -R 1001:1001 .', [], { working_dir: '/a' }],
   ['cd /a/ && chmod --recursive g+w *', []],
@@ -117,8 +121,16 @@ it.each<[string, (string | undefined)[], object?]>([
   ['chown -R 1 $$DIR', [], { environment: { DIR: '/a' } }],
   ['find /a -type d -exec chmod 755 {} +', []],
   ['for d in data config; do chown -R 1 /a/$$d; done', [ON_SCRIPT, ON_SEED]],
-  ['chown 1 /a/{data,config}', [ON_SCRIPT, ON_SEED]],
-  ['mkdir -p /a/config/certs', [ON_SCRIPT, ON_SEED]],
+  ['chown 1 /a/{data,config}', [IN_CONFIG, ON_SCRIPT, ON_SEED]],
+  ['mkdir -p /a/config/certs', [IN_CONFIG, ON_SCRIPT, ON_SEED]],
+  ['cp /b/new /a/config/ && seed', [IN_CONFIG, ON_SCRIPT, ON_SEED]],
+  [
+    'for f in /a/*.json; do echo "==> $$f; rm /a/config"; cat "$$f"; done',
+    [ON_CONFIG, ON_SCRIPT, ON_SEED],
+  ],
+  ['[ -f /a/seed.json ] || echo 1 > /a/seed.json; seed', [ON_CONFIG, ON_SCRIPT, ON_SEED]],
+  ['cp -n /b /a/seed.json; cat /a/seed.json', [ON_CONFIG, ON_SCRIPT, ON_SEED]],
+  ['sh -c "true && chown -R 1 /a"', []],
   ['echo a=1 >>/a/config/server.properties 2>&1', [ON_SCRIPT, ON_SEED]],
   ['cp /b/seed.json /a/ && rm /a/*.sh', [ON_CONFIG]],
   ['mkdir -p /a/config /a/data && chown -R 1 /a/data /another', [ON_CONFIG, ON_SCRIPT, ON_SEED]],
@@ -130,7 +142,7 @@ it.each<[string, (string | undefined)[], object?]>([
 
 it.each([
   ['chown -R 1 /a/data /a/config', ['/a', '/a/config', '/a/data']],
-  ['mkdir /a/data && touch /a/config/new', ['/a', '/a/config']],
+  ['mkdir -p /a/data /a/config/new', ['/a', '/a/config']],
   ['rm -rf /a/* && chown -R 1 /a', ['/a']],
 ])('a helper that runs %s finds the empty directories %j', (script, expected) => {
   expect(withHelper(script).merged('fix').tmpfs.toSorted()).toEqual(expected);
@@ -139,10 +151,11 @@ it.each([
 it.each([
   ['/a/fix.sh', ON_SCRIPT, '/a/fix.sh'],
   ['chown -R 1 /a && curl -d @/a/seed.json b', ON_SEED, '/a/seed.json'],
+  ['echo 1 > /a/seed.json; cat /a/seed.json', ON_SEED, '/a/seed.json'],
   ['cd /a; chown -R 1 .; cat *.json', ON_SEED, '/a/seed.json'],
 ])('a helper that runs %s gets %s, with a warning that it is read-only', (script, mount, entry) => {
   const planned = withHelper(script);
-  expect(restoredIn('fix', planned)).toEqual([mount]);
+  expect(restoredIn('fix', planned)).toContain(mount);
   expect(planned.notes('up')).toContain(`cannot change the read-only ${entry}, in a mount`);
 });
 

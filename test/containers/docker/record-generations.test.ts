@@ -128,7 +128,7 @@ it.each<[string, Partial<ProjectContainer>, Definition | undefined, Outcome]>([
   ['up', {}, undefined, 'keeps'],
   ['up', {}, { ...SAME, source: 'reformatted' }, 'keeps'],
   ['up', {}, { ...SAME, hash: 'of another build with the same version' }, 'keeps'],
-  ['up', {}, { ...SAME, composeVersion: '6.0.0' }, 'keeps'],
+  ['up', {}, { ...SAME, hash: 'of another version', composeVersion: '6.0.0' }, 'keeps'],
   ['up', {}, { ...CHANGED, composeVersion: '6.0.0' }, 'keeps, and says so'],
   ['up', HASH_ONLY, SAME, 'keeps'],
   ['up', HASH_ONLY, CHANGED, 'keeps, and says so'],
@@ -154,6 +154,8 @@ it.each<[string, Partial<ProjectContainer>, Definition, Outcome]>([
   ['run app', {}, SAME, 'keeps'],
   ['run app', UNLABELLED, SAME, 'keeps'],
   ['run app', {}, CHANGED, 'discards, and says so'],
+  ['up -V app', {}, SAME, 'keeps'],
+  ['up -V app', {}, CHANGED, 'discards, and says so'],
   ['scale app=2', {}, CHANGED, 'discards, and says so'],
 ])(
   'for data in an anonymous volume, %s beside the container %j with the definition %j %s',

@@ -31,6 +31,8 @@ export type ComposeService = {
   /** The names by which this service reaches others, as `SERVICE` or `SERVICE:ALIAS`. */
   readonly links: readonly string[];
   readonly networkMode: string;
+  /** The services whose namespace of processes or of IPC this service shares. Compose starts them first. */
+  readonly namespaceOwners?: readonly string[];
   readonly environment: ReadonlyMap<string, string>;
   /** Null stands for the image's own. */
   readonly entrypoint: readonly string[] | null;
@@ -104,12 +106,9 @@ export function readService(name: string, definitions: Values, roots: Values): C
   const hooksOf = (key: string): string[][] =>
     list(key, (it) => (it.get('image') ? [] : [wordsOf(it.get('command')) ?? []]));
   const [startHooks, stopHooks] = [hooksOf('pre_start'), hooksOf('pre_stop')];
+  const namespaceOwners = ['pid', 'ipc'].flatMap((key) => field(key, ownerOf));
   // A later mount at the same target takes the place of an earlier one.
-  const isTmpfs = new Map(
-    list('volumes', (it): [string, boolean][] => [
-      [volumeOf(it)[0], it.isMapping && it.get('type')?.text() === 'tmpfs'],
-    ]),
-  );
+  const isTmpfs = new Map(list('volumes', tmpfsFlagOf));
   return {
     name,
     where: definitions.at(-1)!.where,
@@ -120,6 +119,7 @@ export function readService(name: string, definitions: Values, roots: Values): C
     aliases: field('networks', aliasesOf),
     links: field('links', namesOf),
     networkMode: field('network_mode', lastText),
+    ...(namespaceOwners.length > 0 && { namespaceOwners }),
     environment: new Map(
       [...variables].filter((it): it is [string, string] => it[1] !== undefined),
     ),
@@ -153,6 +153,11 @@ export function readService(name: string, definitions: Values, roots: Values): C
 
 function lastText(values: Values): string {
   return values.at(-1)?.text() ?? '';
+}
+
+/** Reads the service that a value such as `service:kafka` names. */
+function ownerOf(values: Values): string[] {
+  return /^service:(.+)/.exec(lastText(values))?.slice(1) ?? [];
 }
 
 function itemsOf(values: Values): YamlValue[] {
@@ -266,6 +271,10 @@ function volumeOf(item: YamlValue): [string, ComposeMount] {
     ? item.get('type')?.text() === 'bind'
     : /^(?:[./~\\]|\w:)/.test(source);
   return [posix.resolve('/', target), isBind ? { path: item.path(source) } : { volume: source }];
+}
+
+function tmpfsFlagOf(item: YamlValue): [string, boolean][] {
+  return [[volumeOf(item)[0], item.isMapping && item.get('type')?.text() === 'tmpfs']];
 }
 
 function writtenTargetOf(item: YamlValue): [string, string][] {

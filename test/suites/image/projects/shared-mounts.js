@@ -13,9 +13,11 @@ const HELPER_IMAGE = 'stub.invalid/busybox';
 const PREPARING_SCRIPTS = [
   `mkdir -p ${FOLDER}/data ${FOLDER}/config && chown -R 1001:1001 ${FOLDER}`,
   'chown -R 1001:1001 .',
+  `chown -R $$(id -u):$$(id -g) ${FOLDER}`,
   `cd / && chown -R 1001 ${FOLDER.slice(1)}/data ${FOLDER}/config && ls -l ${FOLDER}/config`,
   'for d in data config; do mkdir -p $$d; chmod -R g+w $$d; done',
   'mkdir -p config && cp /server.properties config/ && echo a=1 >> config/server.properties',
+  'touch config/new && grep -q partitions config/server.properties',
   'rm -rf ./* && mkdir data config',
 ];
 const ODD_NAMES = ['export-10:00.json', 'a,b=c.csv', '$HOME "x".txt', 'Grüße\u0085\u007f.txt'];
@@ -98,6 +100,8 @@ async function prepareFolder(commit) {
     'compose.yaml': { services: { kafka, ...Object.fromEntries(helpers) } },
     'queue/config/server.properties': 'num.partitions=6\n',
     'queue/data/meta.properties': 'real',
+    // The last release cannot create its containers with this name.
+    ...(commit ? {} : { 'queue/backup-10:00/a': '' }),
   };
   await new Project(files).use(async (project) => {
     const stateOfHost = () =>

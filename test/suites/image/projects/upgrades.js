@@ -11,6 +11,7 @@ import {
   produce,
 } from './broker-container.js';
 import { COMPOSE_RELEASES, CURRENT_COMPOSE, OLDEST_COMPOSE, Project } from './project.js';
+import { buildStubs, STUB_KAFKA } from './stub-kafka.js';
 
 /** This release leaves an `env_file` out of `config --hash`, and hashes such a service differently for `scale`. */
 const EARLIER_COMPOSE = '5.1.4';
@@ -27,6 +28,7 @@ const RECREATING = [
   ['scale --no-deps kafka=1'],
   [UP],
   [`${UP} app`],
+  [`${UP} --renew-anon-volumes app`],
   [`${UP} --scale app=1`],
   ['create', true],
   ['up --no-start', true],
@@ -45,6 +47,11 @@ export const upgradeCases = [
     () => takeOver(it),
   ]),
   ['run keeps its streams and its exit code, and starts only its dependencies', keepMeaningOfRun],
+  ...[CURRENT_COMPOSE, OLDEST_COMPOSE].map((it) => [
+    `run leaves a broker running that it may not need, with Compose ${it}`,
+    () => keepRunning(it),
+  ]),
+  ['a command that drops the volume of the records says so', announceLosses],
   ['run after a change to the service discards the records, and says so', discardInRun],
   ...STARTS.flatMap((it) => [
     [`another version of Compose keeps the records${after(it)}`, () => switchCompose(it)],
@@ -105,7 +112,7 @@ async function playEveryCommand(composeVersion) {
       await project.odradek(`--short-waits ${UP} --force-recreate`);
       assert.equal(await hasRecord(project), broker === IN_VOLUME);
       await produce(project);
-      await project.odradek(`${UP} --renew-anon-volumes`);
+      assert.match(await project.odradek(`${UP} --renew-anon-volumes`), /kafka loses its records/);
       assert.equal(await hasRecord(project), false);
       await produce(project);
       await project.odradek('down');
@@ -154,7 +161,11 @@ async function keepMeaningOfRun() {
     await project.odradek('--short-waits run --rm --no-deps tests');
     await project.odradek('--short-waits run --rm kafka true');
     await project.odradek('--short-waits run --rm absent', { exitCode: 1 });
-    await project.type('odradek compose --short-waits --dry-run run --rm tests || true');
+    // Compose may refuse `run` itself in this mode.
+    const dry = await project.type(
+      'odradek compose --short-waits --dry-run run --rm tests || true',
+    );
+    assert.match(dry, /kafka-1 +Recreate/);
     await project.odradek('run --rm tests');
     assert.equal(await containerId(project), before);
     await project.odradek('--short-waits run --typo tests', { exitCode: 1 });
@@ -167,6 +178,41 @@ async function keepMeaningOfRun() {
       'kafka',
     ]);
     assert.ok(await hasRecord(project));
+  });
+}
+
+async function keepRunning(composeVersion) {
+  const optional = { condition: 'service_started', required: false };
+  const client = (fields) => ({
+    image: BASE_IMAGE,
+    command: 'true',
+    profiles: ['tests'],
+    ...fields,
+  });
+  const fileWith = (fields) => ({
+    services: {
+      kafka: { ...IN_VOLUME, depends_on: { extra: optional }, ...fields },
+      extra: { ...IDLE, profiles: ['optional'] },
+      absent: client({ image: 'odradek.invalid/absent', pull_policy: 'never' }),
+      optional: client({ depends_on: { kafka: optional }, profiles: ['optional'] }),
+      failing: client({ depends_on: ['kafka', 'absent'] }),
+      sharing: client({ pid: 'service:kafka' }),
+    },
+  });
+  await new Project({ 'compose.yaml': fileWith({}) }, composeVersion).use(async (project) => {
+    await project.odradek(UP);
+    await produce(project);
+    const steps = [
+      [{}, 'run --rm optional'],
+      [{}, '--short-waits run --rm sharing'],
+      [{}, 'run --rm failing', { exitCode: 1 }],
+      [{ profiles: ['kafka'] }, '--short-waits run --rm optional'],
+    ];
+    for (const [fields, line, options] of steps) {
+      project.write({ 'compose.yaml': fileWith(fields) });
+      await project.odradek(line, options);
+      assert.ok(await hasRecord(project), line);
+    }
   });
 }
 
@@ -187,6 +233,36 @@ async function discardInRun() {
         assert.ok(await hasRecord(project));
       }
     });
+}
+
+async function announceLosses() {
+  await buildStubs();
+  const anonymous = { image: STUB_KAFKA };
+  const named = { ...anonymous, volumes: ['data:/var/lib/kafka/data'] };
+  const histories = [
+    [
+      anonymous,
+      'scale kafka=0',
+      /kafka loses its records, as Kafka would, because its container is removed/,
+    ],
+    [anonymous, `--keep kafka ${UP}`, /kafka loses Odradek's records/],
+    [
+      named,
+      UP,
+      /kafka loses its records, as Kafka would, because its data now lies in a named volume/,
+    ],
+  ];
+  for (const [broker, line, notice] of histories)
+    await withRecord(anonymous, {}, async (project) => {
+      project.write(filesWith(broker));
+      assert.match(await project.odradek(line), notice);
+      assert.doesNotMatch(await project.odradek(line), /loses/);
+    });
+  await withRecord(named, {}, async (project) => {
+    for (const line of [`${UP} -V`, 'scale kafka=0', UP])
+      assert.doesNotMatch(await project.odradek(line), /loses/);
+    assert.ok(await hasRecord(project));
+  });
 }
 
 async function switchCompose(commit) {
