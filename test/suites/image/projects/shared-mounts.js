@@ -65,7 +65,7 @@ async function playMixedMount(composeVersion) {
       kafka-console-producer.sh -bootstrap-server queue:9092 -topic parcels </scripts/seed/parcels.txt
       kafka-console-consumer.sh --bootstrap-server queue:9092 --topic parcels --from-beginning --max-messages 1
       kafka-topics.sh --bootstrap-server queue:9092 --describe --topic parcels
-      ls -R /scripts; touch /scripts/seed/new || true`,
+      ls -R /scripts; touch /scripts/seed/new; touch /scripts/seed/parcels.txt || true`,
   };
   await new Project(files, composeVersion).use(async (project) => {
     const table = await project.odradek('up --detach');
@@ -75,6 +75,7 @@ async function playMixedMount(composeVersion) {
     for (const it of [/^first$/m, /PartitionCount: 6/, /Read-only file system/])
       assert.match(output, it);
     assert.doesNotMatch(output, /meta\.properties/);
+    assert.deepEqual(readdirSync(join(project.directory, 'queue/seed')), ['parcels.txt']);
     assert.doesNotMatch(await project.odradek('exec -T queue ls -R /bitnami'), /meta\.properties/);
     assert.equal(
       readFileSync(join(project.directory, 'queue/data/meta.properties'), 'utf8'),
