@@ -65,7 +65,7 @@ async function playMixedMount(composeVersion) {
       kafka-console-producer.sh -bootstrap-server queue:9092 -topic parcels </scripts/seed/parcels.txt
       kafka-console-consumer.sh --bootstrap-server queue:9092 --topic parcels --from-beginning --max-messages 1
       kafka-topics.sh --bootstrap-server queue:9092 --describe --topic parcels
-      ls -R /scripts; touch /scripts/seed/new; touch /scripts/seed/parcels.txt || true`,
+      ls -R /scripts; touch /scripts/seed/new; chmod 666 /scripts/seed/parcels.txt || true`,
   };
   await new Project(files, composeVersion).use(async (project) => {
     const table = await project.odradek('up --detach');
