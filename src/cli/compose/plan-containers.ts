@@ -1,9 +1,12 @@
 /** Decides what one command of `odradek compose` does to the existing containers and their records. */
+import { getOrMake } from '../../base/collections/maps.ts';
 import { UserError } from '../../base/user-error.ts';
 import { removeCommands } from '../../containers/docker/advice.ts';
-import { createsContainers } from '../../containers/docker/compose-arguments.ts';
+import { createsContainers, scalesOf } from '../../containers/docker/compose-arguments.ts';
 import type { Definition, Generation } from '../../containers/docker/container-labels.ts';
 import {
+  type ContainerMount,
+  findOwnContainer,
   hashServices,
   listMounts,
   type ProjectContainer,
@@ -36,6 +39,8 @@ export type PlannedContainers = {
   readonly notes: readonly string[];
 };
 
+type MountsOf = (container: ProjectContainer) => Promise<ContainerMount[]>;
+
 type WrongMount = {
   readonly container: ProjectContainer;
   readonly target: string;
@@ -52,10 +57,16 @@ export async function planContainers(
   affected: readonly ServicePlan[],
 ): Promise<PlannedContainers> {
   const { args, project, containers } = invocation;
-  const wrong = await findWrongMounts(invocation, plans, affected);
-  const stale = new Set(wrong.flatMap((it) => (it.isRestarted ? it.container.service : [])));
   const reconciled = reconciledServices(args, affected);
-  const losses = await findVolumeLosses(invocation, reconciled);
+  const inspected = new Map<string, Promise<ContainerMount[]>>();
+  const mountsOf: MountsOf = ({ name }) => getOrMake(inspected, name, () => listMounts(name));
+  const wrong = await findWrongMounts(invocation, plans, affected, reconciled, mountsOf);
+  const stale = new Set(wrong.flatMap((it) => (it.isRestarted ? it.container.service : [])));
+  // A scale of 0 also removes a container that `--no-recreate` would leave alone.
+  const replaced = affected.filter(
+    (it) => reconciled.includes(it) || scalesOf(args).get(it.name) === 0,
+  );
+  const losses = await findVolumeLosses(invocation, replaced, mountsOf);
   const brokers = plans.filter(hasGenerations);
   // Such a broker keeps its generation, because plain Compose may not have recreated Kafka's container.
   const isHeld = (plan: ServicePlan): boolean =>
@@ -74,7 +85,7 @@ export async function planContainers(
         (it) =>
           `odradek: ${it.container.service} gets a new container, without its earlier mount at ${it.target}`,
       ),
-      ...reconciled.flatMap(({ name }) => {
+      ...replaced.flatMap(({ name }) => {
         const notice = losses.get(name) ?? next.find(({ plan }) => plan.name === name)?.notice;
         return notice === undefined ? [] : `odradek: ${name} ${notice}`;
       }),
@@ -87,9 +98,10 @@ async function findWrongMounts(
   { args, project, containers }: Invocation,
   plans: readonly ServicePlan[],
   affected: readonly ServicePlan[],
+  reconciled: readonly ServicePlan[],
+  mountsOf: MountsOf,
 ): Promise<WrongMount[]> {
   const restarted = restartedContainers(args, containers);
-  const reconciled = reconciledServices(args, affected);
   const found = containers.map(async (container): Promise<WrongMount[]> => {
     const plan = affected.find((it) => it.name === container.service);
     const isRestarted = restarted.includes(container);
@@ -97,7 +109,7 @@ async function findWrongMounts(
       return [];
     const view = dataAccessOf(plan, plans, project.directory);
     if (view.hidden.size === 0) return [];
-    const mounts = await listMounts(container.name);
+    const mounts = await mountsOf(container);
     const inherited = findInheritedMount(view, mounts);
     // Compose may reject an unknown option, and then the container must still exist.
     if (
@@ -120,14 +132,15 @@ async function findWrongMounts(
 /** Resolves to a notice for each broker whose records end with their anonymous volume. */
 async function findVolumeLosses(
   { args, containers }: Invocation,
-  reconciled: readonly ServicePlan[],
+  plans: readonly ServicePlan[],
+  mountsOf: MountsOf,
 ): Promise<Map<string, string>> {
   const losses = new Map<string, string>();
-  for (const plan of reconciled) {
-    const old = containers.find((it) => it.service === plan.name && it.isOurs && !it.isOneOff);
+  for (const plan of plans) {
+    const old = findOwnContainer(containers, plan.name);
     const notice = plan.part === 'broker' ? findVolumeLoss(plan, args) : undefined;
     if (old === undefined || notice === undefined) continue;
-    const mounts = await listMounts(old.name);
+    const mounts = await mountsOf(old);
     if (mounts.some((it) => it.type === 'anonymous' && it.target === OWN_VOLUME))
       losses.set(plan.name, notice);
   }

@@ -92,6 +92,11 @@ export function ownOptions({ options }: ComposeArguments): string[] {
   );
 }
 
+/** Returns the services that the command names, without the counts of `scale`. Null if that is uncertain. */
+export function namedServices({ services }: ComposeArguments): Words | null {
+  return services?.map((it) => it.split('=')[0]!) ?? null;
+}
+
 export function createsContainers({ command }: ComposeArguments): boolean {
   return /^(?:up|create|run|scale|watch)$/.test(command);
 }

@@ -12,6 +12,7 @@ import {
   createsContainers,
   deletesVolumes,
   hasFlag,
+  namedServices,
   scalesOf,
   startsContainers,
 } from './compose-arguments.ts';
@@ -62,9 +63,9 @@ export function affectedServices(
   plans: readonly ServicePlan[],
 ): ServicePlan[] {
   if (entersContainers(args)) return plans.filter(({ name }) => mayEnter(args, name));
-  const { command, services, commandOptions } = args;
-  const named = services?.map((it) => it.split('=')[0]!);
-  if (named === undefined || named.some((name) => !plans.some((it) => it.name === name)))
+  const { command, commandOptions } = args;
+  const named = namedServices(args);
+  if (named === null || named.some((name) => !plans.some((it) => it.name === name)))
     return [...plans];
   const roots = named.length > 0 ? named : project.services.map(({ name }) => name);
   if (command === 'rm' || hasFlag(commandOptions, 'no-deps'))

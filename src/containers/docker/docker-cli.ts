@@ -102,6 +102,14 @@ export async function listContainers(project: string): Promise<ProjectContainer[
   });
 }
 
+/** Returns the container in which a service runs Odradek, leaving out those of `run`. */
+export function findOwnContainer(
+  containers: readonly ProjectContainer[],
+  service: string,
+): ProjectContainer | undefined {
+  return containers.find((it) => it.service === service && it.isOurs && !it.isOneOff);
+}
+
 export async function listMounts(container: string): Promise<ContainerMount[]> {
   const output = await ask('container', 'inspect', '--format', '{{json .Mounts}}', container);
   const mounts: { Type: string; Name?: string; Destination: string }[] = JSON.parse(output) ?? [];

@@ -13,7 +13,7 @@ import {
   scalesOf,
 } from './compose-arguments.ts';
 import { type Definition, type Generation, NO_DEFINITION } from './container-labels.ts';
-import type { ProjectContainer } from './docker-cli.ts';
+import { findOwnContainer, type ProjectContainer } from './docker-cli.ts';
 import type { ServicePlan } from './project-plan.ts';
 
 export type NextGeneration = {
@@ -50,7 +50,7 @@ export function nextGeneration(
   containers: readonly ProjectContainer[],
   definition: Definition | undefined,
 ): NextGeneration {
-  const old = containers.find((it) => it.service === plan.name && it.isOurs && !it.isOneOff);
+  const old = findOwnContainer(containers, plan.name);
   const before = old?.generation ?? { id: '', definition: NO_DEFINITION };
   const generation = { id: before.id, definition: definition ?? before.definition };
   const renewed = { ...generation, id: randomUUID() };

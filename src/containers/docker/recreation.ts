@@ -4,8 +4,14 @@
  */
 import type { ComposeProject } from '../compose/file/project.ts';
 import { MOUNTED_CONFIGS } from '../image/container-options.ts';
-import { type ComposeArguments, dropsAnonymousVolumes, hasFlag } from './compose-arguments.ts';
-import type { ContainerMount, ProjectContainer } from './docker-cli.ts';
+import {
+  type ComposeArguments,
+  createsContainers,
+  dropsAnonymousVolumes,
+  hasFlag,
+  namedServices,
+} from './compose-arguments.ts';
+import { type ContainerMount, findOwnContainer, type ProjectContainer } from './docker-cli.ts';
 import type { DataAccess } from './hidden-data.ts';
 import { isBelow } from './kafka-data.ts';
 import { restoredMounts } from './override-file.ts';
@@ -26,13 +32,13 @@ const SCALE_ARGUMENT = /^[^=]+=[+-]?\d+$/;
 
 /** Returns those of `affected` whose containers Compose recreates if their definitions differ. */
 export function reconciledServices(
-  { command, services, commandOptions }: ComposeArguments,
+  args: ComposeArguments,
   affected: readonly ServicePlan[],
 ): ServicePlan[] {
-  if (!/^(?:up|create|run|scale|watch)$/.test(command) || hasFlag(commandOptions, 'no-recreate'))
-    return [];
+  const { command, services, commandOptions } = args;
+  if (!createsContainers(args) || hasFlag(commandOptions, 'no-recreate')) return [];
   // Compose rejects the command if it names no service or an unknown one.
-  const named = services?.map((it) => it.split('=')[0]!) ?? [];
+  const named = namedServices(args) ?? [];
   if (named.some((name) => !affected.some((it) => it.name === name))) return [];
   if (services?.length === 0 && /^(?:run|scale)$/.test(command)) return [];
   return affected.filter(({ name }) => command !== 'run' || name !== named[0]);
@@ -108,21 +114,19 @@ export function stepsOf(
     names.flatMap((it) => (hasFlag(commandOptions, it) ? `--${it}` : []));
   const up = ['up', '--remove-orphans=false', ...flags('dry-run')];
   if (stale.length > 0) return { ...typed, first: [...up, '--no-start', '--no-deps', ...stale] };
-  const containerOf = ({ name }: ServicePlan): ProjectContainer | undefined =>
-    containers.find((it) => it.service === name && it.isOurs && !it.isOneOff);
   const brokers = reconciled.filter(
     (it) =>
       it.part === 'broker' &&
       it.replacement?.data.survivesDown === false &&
       dropsAnonymousVolumes(args, it.name) &&
-      containerOf(it),
+      findOwnContainer(containers, it.name),
   );
   if (brokers.length === 0) return typed;
   // Compose 2.38 to 5.1 hash a service with an `env_file` differently for `scale`, which would recreate it again after `up`.
   if (command === 'scale' && services !== null) {
     if (!services.every((it) => SCALE_ARGUMENT.test(it))) return typed;
     const scales = services.map((it) => `--scale=${it}`);
-    const names = services.map((it) => it.split('=')[0]!);
+    const names = namedServices(args)!;
     return { ...typed, command: [...up, '--detach', ...flags('no-deps'), ...scales, ...names] };
   }
   // Before Compose 2.29.3, a service's hash covers its dependencies, so `up` must select the same ones as the user's command.
@@ -134,14 +138,16 @@ export function stepsOf(
     ...flags('build', 'quiet-pull', 'no-deps'),
     ...brokers.map(({ name }) => name),
   ];
-  return { ...typed, first, running: brokers.filter((it) => containerOf(it)!.isRunning) };
+  return {
+    ...typed,
+    first,
+    running: brokers.filter((it) => findOwnContainer(containers, it.name)!.isRunning),
+  };
 }
 
 /** A command also activates the profiles of the services that it names. */
-function activeProfiles({ services }: ComposeArguments, project: ComposeProject): Words {
-  const named = project.inactive.filter(({ name }) =>
-    services?.some((it) => it.split('=')[0] === name),
-  );
+function activeProfiles(args: ComposeArguments, project: ComposeProject): Words {
+  const named = project.inactive.filter(({ name }) => namedServices(args)?.includes(name));
   const inactive = project.inactive.flatMap(({ profiles }) => profiles);
   const enabled = project.services
     .flatMap(({ profiles }) => profiles)

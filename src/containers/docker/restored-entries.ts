@@ -2,6 +2,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import type { ComposeService } from '../compose/file/service.ts';
+import { isBelow } from './kafka-data.ts';
 import { type BindMount, type OtherEntry, otherEntries } from './other-entries.ts';
 import { isPattern, relationOf, type ScriptPaths, scriptPaths } from './script-paths.ts';
 
@@ -127,7 +128,7 @@ class MountUse {
   }
 
   private exists(path: string): boolean {
-    return `${path}/`.startsWith(`${this.mount.target}/`) && existsSync(this.hostPath(path));
+    return isBelow(path, this.mount.target) && existsSync(this.hostPath(path));
   }
 
   private hostPath(path: string): string {

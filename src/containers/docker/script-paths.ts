@@ -5,6 +5,7 @@
 import { posix } from 'node:path';
 import type { ComposeService } from '../compose/file/service.ts';
 import { scriptText } from '../compose/script-text.ts';
+import { isBelow } from './kafka-data.ts';
 
 /** Each path is absolute, and may be a pattern with `*`, `?` or `{a,b}`. */
 export type ScriptPaths = {
@@ -151,7 +152,7 @@ class ScriptReader {
       this.add(read, [program, ...args.map((it) => it.replace(/^(?:[\w.-]+=|@)+/, ''))]);
       // The text of a mounted script is part of the input, so its commands are judged themselves.
       const path = posix.resolve(this.directory, program);
-      const isMounted = this.mountPoints.some((it) => `${path}/`.startsWith(`${it}/`));
+      const isMounted = this.mountPoints.some((it) => isBelow(path, it));
       if (!isMounted || !name.endsWith('.sh')) this.paths.onlyPrepares = false;
     }
   }

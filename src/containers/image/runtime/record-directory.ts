@@ -7,13 +7,10 @@
  */
 import {
   accessSync,
-  closeSync,
   constants,
   cpSync,
   existsSync,
-  fsyncSync,
   mkdirSync,
-  openSync,
   readdirSync,
   readFileSync,
   renameSync,
@@ -128,11 +125,9 @@ function copyRecords(source: string, target: string): void {
   const partial = `${target}.partial`;
   try {
     cpSync(source, partial, { recursive: true, preserveTimestamps: true });
-    for (const name of ['.', ...readdirSync(partial, { recursive: true, encoding: 'utf8' })]) {
-      const file = openSync(join(partial, name), 'r');
-      fsyncSync(file);
-      closeSync(file);
-    }
+    // On Linux, that call also syncs a file.
+    for (const name of ['.', ...readdirSync(partial, { recursive: true, encoding: 'utf8' })])
+      syncDirectory(join(partial, name));
     renameSync(partial, target);
   } catch (error) {
     for (const it of [partial, `${target}.generation`]) removeIfAllowed(it);

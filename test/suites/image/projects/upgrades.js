@@ -245,6 +245,7 @@ async function announceLosses() {
       'scale kafka=0',
       /kafka loses its records, as Kafka would, because its container is removed/,
     ],
+    [anonymous, `${UP} --no-recreate --scale kafka=0`, /kafka loses its records/],
     [anonymous, `--keep kafka ${UP}`, /kafka loses Odradek's records/],
     [
       named,
