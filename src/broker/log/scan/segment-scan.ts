@@ -169,7 +169,9 @@ export class SegmentScan {
         this.findLowered(at, expected, next) ??
         this.findMoved(at, next);
       const isClear = disorder !== null && !disorder.includesNext;
-      const fault = isClear ? disorder : (this.doubtGap(at, expected, end) ?? disorder);
+      const fault =
+        (isClear ? disorder : (this.doubtGap(at, expected, end) ?? disorder)) ??
+        (yield* this.findZeroedOffset(at, next));
       if (fault !== null) {
         const isNextIntact = fault.includesNext && (yield* this.loadBatch(endBytes)) === null;
         const nextBytes = isNextIntact ? batchSizeBytes(window.buffer, window.at(endBytes)) : 0;
@@ -218,13 +220,36 @@ export class SegmentScan {
    */
   private findLowered(at: number, expected: number, next: NextHeader | null): OrderFault | null {
     const { buffer } = this.window;
-    const { endOffset, evidence } = this.bounds;
     const claimed = baseOffset(buffer, at);
     if (claimed >= expected) return null;
-    const following =
-      next?.baseOffset ?? (endOffset < Infinity ? endOffset : evidence.cleanEndOffset);
-    if (following - expected !== lastOffset(buffer, at) + 1 - claimed) return null;
+    if (this.followingOffset(next) - expected !== lastOffset(buffer, at) + 1 - claimed) return null;
     return { reason: `it starts at offset ${claimed}, not at ${expected}`, includesNext: false };
+  }
+
+  /**
+   * Finds a batch whose base offset may have lost its leading bytes to the zeros before it. A zeroed sector that ends there
+   * turns offset 11 into 0, or 260 into 4, and leaves the CRC valid. Any other result leaves the batch in the window.
+   */
+  private *findZeroedOffset(at: number, next: NextHeader | null): Task<OrderFault | null> {
+    const { window, positionBytes, open } = this;
+    if (open === null || positionBytes - open.startBytes < HEADER_SIZE_BYTES) return null;
+    const claimed = baseOffset(window.buffer, at);
+    let leastLoss = 1;
+    while (leastLoss <= claimed) leastLoss *= 256;
+    const fitsHigher = lastOffset(window.buffer, at) + leastLoss < this.followingOffset(next);
+    if (claimed > 0 && !fitsHigher) return null;
+    const startBytes = positionBytes - HEADER_SIZE_BYTES;
+    const sizeBytes = HEADER_SIZE_BYTES + batchSizeBytes(window.buffer, at);
+    const isLoaded = yield* window.load(startBytes, sizeBytes);
+    const before = window.buffer.subarray(window.at(startBytes), window.at(positionBytes));
+    if (isLoaded && !isZeroed(before)) return null;
+    return { reason: 'its base offset may be zeroed', includesNext: false };
+  }
+
+  /** Returns the offset that follows the current batch, or 0 if nothing tells. */
+  private followingOffset(next: NextHeader | null): number {
+    const { endOffset, evidence } = this.bounds;
+    return next?.baseOffset ?? (endOffset < Infinity ? endOffset : evidence.cleanEndOffset);
   }
 
   private isRegular(at: number): boolean {
