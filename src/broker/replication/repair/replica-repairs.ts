@@ -35,8 +35,10 @@ type DamagedReplica = {
   nextOffset: number;
   /** Why the last attempt failed. */
   obstacles: string[];
-  /** Whether the last attempt could not ask every replica. */
+  /** Whether the current round has met a replica that may supply the records later. */
   hasAbsentPeer: boolean;
+  /** Whether every replica has refused the records in the last round, and none is expected to supply them later. */
+  isHopeless: boolean;
   /** When idempotent producers stop waiting for the repair. Infinity before they wait, and -1 afterwards. */
   holdUntilMs: number;
 };
@@ -64,10 +66,15 @@ const HOLD_MS = 60_000;
 const HOLD_BACKOFF_MS_MAX = 2000;
 const IS_DOWN = 'is down';
 const IS_SILENT = 'does not respond';
+/** A replica that has just restarted has an outdated high watermark, and serves nothing beyond it. */
+const IS_BEHIND = 'has no committed copy';
 /** The refusals of a replica that may supply the records soon. */
 const TEMPORARY_REFUSALS = [
   IS_DOWN,
   IS_SILENT,
+  IS_BEHIND,
+  'returns KAFKA_STORAGE_ERROR',
+  'returns OFFSET_NOT_AVAILABLE',
   'returns NOT_LEADER_OR_FOLLOWER',
   'returns UNKNOWN_TOPIC_ID',
 ];
@@ -148,6 +155,7 @@ export class ReplicaRepairs {
         nextOffset: 0,
         obstacles: [],
         hasAbsentPeer: false,
+        isHopeless: false,
         holdUntilMs: Infinity,
       };
       this.damaged.set(partition, replica);
@@ -184,12 +192,14 @@ export class ReplicaRepairs {
     if (result === undefined || errorCode !== ErrorCode.NONE)
       return `returns ${errorName(errorCode)}`;
     if (result.preferredReadReplica >= 0) return 'redirects readers';
-    const isr = this.imageOf(attempt.replica.partition)?.isr ?? [];
-    const isAccepted = attempt.fetch!.offer({
-      records: (result.records as Buffer | null) ?? EMPTY_BYTES,
-      isInSync: isr.includes(brokerId) && isr.includes(this.node.nodeId),
-    });
-    return isAccepted ? null : 'has no good copy';
+    const { partition } = attempt.replica;
+    const isr = this.imageOf(partition)?.isr ?? [];
+    const records = (result.records as Buffer | null) ?? EMPTY_BYTES;
+    const isInSync = isr.includes(brokerId) && isr.includes(this.node.nodeId);
+    if (attempt.fetch!.offer({ records, isInSync })) return null;
+    const peerEndOffset = partition.leader?.find(brokerId)?.logEndOffset ?? -1;
+    const endsBefore = peerEndOffset >= 0 && peerEndOffset <= attempt.fetch!.fetchOffset;
+    return records.length === 0 && !endsBefore ? IS_BEHIND : 'has no good copy';
   }
 
   private refuse(attempt: Attempt, refusal: string): void {
@@ -218,8 +228,7 @@ export class ReplicaRepairs {
     if (!this.awaitsProducerState(replica.partition, log)) return;
     replica.holdUntilMs = Math.min(replica.holdUntilMs, nowMs + HOLD_MS);
     replica.retryAtMs = Math.min(replica.retryAtMs, nowMs + HOLD_BACKOFF_MS_MAX);
-    const isHopeless = log.missing.hasRepairFailed && !replica.hasAbsentPeer;
-    if (nowMs < replica.holdUntilMs && !isHopeless) return;
+    if (nowMs < replica.holdUntilMs && !replica.isHopeless) return;
     replica.holdUntilMs = -1;
     logger.warn(
       `The producer state of ${log.topic}-${log.partition} was rebuilt without the damaged batches. ` +
@@ -268,6 +277,8 @@ export class ReplicaRepairs {
     replica.retryAtMs = this.node.nowMs + backoffMs;
     replica.nextOffset = 0;
     this.checkAtMs = Math.min(this.checkAtMs, replica.retryAtMs);
+    replica.isHopeless = replica.failureCount >= FAILURES_BEFORE_ERRORS && !replica.hasAbsentPeer;
+    replica.hasAbsentPeer = false;
     if (replica.failureCount < FAILURES_BEFORE_ERRORS) return;
     log.missing.onRepairFailed();
     const { partition } = replica;
@@ -353,7 +364,7 @@ export class ReplicaRepairs {
     replica.obstacles = [...refusals]
       .sort(([a], [b]) => a - b)
       .map(([id, why]) => `broker ${id} ${why}`);
-    replica.hasAbsentPeer = [...refusals.values()].some((it) => TEMPORARY_REFUSALS.includes(it));
+    replica.hasAbsentPeer ||= [...refusals.values()].some((it) => TEMPORARY_REFUSALS.includes(it));
     if (obstacle !== null) replica.obstacles = [obstacle];
     if (repaired.length === 0) return;
     replica.obstacles = [];

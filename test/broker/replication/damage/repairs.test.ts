@@ -329,6 +329,40 @@ describe('the retry of a damaged batch that the producer state has skipped', () 
     expect(produce(cluster)).toMatchObject(STORED_AGAIN);
   });
 
+  it('waits for a replica that has the batch, but has yet to learn of its commit', () => {
+    const cluster = skipped([1, 2], [3]);
+    // As after a crash, whose checkpoint is older than the commit.
+    cluster.disk(3).remove('/data/replication-offset-checkpoint');
+    cluster.restart(3);
+    const fetches = vi.spyOn(cluster.node(3).sim.broker.follower, 'onFetched').mockReturnValue();
+    cluster.runFor(20_000);
+    expect(cluster.log(3)).toMatchObject({ highWatermark: 0, logEndOffset: 3 });
+    expect(produce(cluster)).toMatchObject(HELD);
+    fetches.mockRestore();
+    cluster.stopCleanly(3);
+    cluster.restart(3);
+    cluster.start().awaitRepairs(1);
+    expect(produce(cluster)).toMatchObject(DUPLICATE);
+    expect(warningsOf(cluster)).toEqual([]);
+  });
+
+  it('waits until a replica that returns has supplied every damaged segment', () => {
+    const cluster = new DamageCluster(3, { 'odradek.read.trust.ms': '0' });
+    cluster.append();
+    cluster.log(1).roll(cluster.clock.wallMs);
+    produce(cluster);
+    cluster.append();
+    cluster.awaitInSync();
+    cluster.stopCleanly(3);
+    for (const nodeId of [1, 2]) for (const offset of [0, 2]) cluster.flipAt(nodeId, offset);
+    cluster.log(1).snapshots.removeOutside(-1, 0);
+    reloadProducers(cluster.log(1), cluster.clock.wallMs);
+    cluster.runFor(5000);
+    cluster.restart(3);
+    cluster.start().awaitRepairs(1);
+    expect(warningsOf(cluster)).toEqual([]);
+  });
+
   it.each(['damaged', 'restored'])('is a duplicate after a restart with the %s file', (state) => {
     const cluster = skipped([1, 2], [3]);
     // Startup reads only the last segment.
