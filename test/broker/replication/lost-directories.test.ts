@@ -18,6 +18,7 @@ import {
   start,
   startWithoutReports,
   VALUES,
+  whyOffline,
 } from './recovery-cluster.ts';
 
 describe('a replica whose log directory is gone', () => {
@@ -224,6 +225,58 @@ describe('a replica whose log directory is gone', () => {
       () => String(partitionOf(cluster).directories) === String(directories),
       'the new directories in the metadata',
     );
+  });
+
+  function reassign(cluster: SimCluster, replicas: number[]) {
+    const topics = [{ name: 't', partitions: [{ partitionIndex: 0, replicas }] }];
+    requestNode(cluster, 2, 'AlterPartitionReassignments', 0, { timeoutMs: 5000, topics });
+    cluster.runFor(5000);
+  }
+
+  it.each([
+    [[[2, 3]]],
+    [
+      [
+        [2, 3],
+        [3, 1],
+      ],
+    ],
+  ])(
+    'stays offline if all were replaced and it is reassigned to %j, until a former directory returns',
+    (targets) => {
+      const cluster = clusterWithRecords([1, 3], {}, SEPARATE_METADATA);
+      replaceBothDisks(cluster);
+      for (const replicas of targets) reassign(cluster, replicas);
+      expect(partitionOf(cluster).leader).toBe(-1);
+      cluster.restart(3, { 'log.dirs': '/data' });
+      cluster.start();
+      expect(consume(cluster, 2)).toEqual(VALUES);
+    },
+  );
+
+  it('is reported after an unclean election, although a reassignment prefers a new replica', () => {
+    const cluster = clusterWithRecords([1, 3], {}, SEPARATE_METADATA);
+    replaceBothDisks(cluster);
+    reassign(cluster, [2, 3]);
+    expect(whyOffline(cluster)).toContain('its replicas, on brokers 1 and 3, are empty');
+    electUncleanly(cluster);
+    expect(consume(cluster, 2)).toEqual([]);
+    expect(findingsOf(cluster, 3, 'recordsMissing')).toEqual([
+      expect.stringContaining('leads t-0 with an empty log'),
+    ]);
+  });
+
+  it('is reported if the directories were emptied, although a reassignment has added a replica', () => {
+    const cluster = clusterWithRecords([1, 3], {}, SEPARATE_METADATA);
+    for (const nodeId of [1, 3]) cluster.kill(nodeId, 'power');
+    for (const nodeId of [1, 3]) emptyLogDirectory(cluster, nodeId);
+    start(cluster, 1);
+    reassign(cluster, [2, 1, 3]);
+    start(cluster, 3);
+    expect(consume(cluster)).toEqual([]);
+    expect([1, 3].flatMap((id) => findingsOf(cluster, id, 'recordsMissing'))).toEqual([
+      expect.stringContaining('leads t-0 with an empty log'),
+    ]);
   });
 
   it('does not keep an empty partition offline while another replica has its directory', () => {

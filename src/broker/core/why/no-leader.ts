@@ -10,6 +10,8 @@ export type ElectionFacts = {
   /** The replicas whose broker is up, but whose log directory is offline. */
   readonly withoutDirectory: readonly number[];
   readonly areAllDirectoriesReplaced: boolean;
+  /** The replicas that a reassignment is adding, if there are any. */
+  readonly adding?: readonly number[];
 };
 
 const ELECT = '"odradek partitions elect --unclean --execute"';
@@ -35,10 +37,11 @@ export function noLeaderText(facts: ElectionFacts): string {
     return `has no leader: no replica is known to be complete, so the controller waits for ${awaited.join(' and ')}${remedy}`;
   }
   if (facts.areAllDirectoriesReplaced) {
+    const former = replicas.filter((id) => !facts.adding?.includes(id));
     const state =
-      replicas.length === 1
-        ? `its only replica, on ${formatBrokers(replicas)}, is empty and its log directory was replaced; restore that directory`
-        : `its replicas, on ${formatBrokers(replicas)}, are empty and their log directories were replaced; restore one of them`;
+      former.length === 1
+        ? `its only replica, on ${formatBrokers(former)}, is empty and its log directory was replaced; restore that directory`
+        : `its replicas, on ${formatBrokers(former)}, are empty and their log directories were replaced; restore one of them`;
     return `has no leader: ${state}, or run ${ELECT} to continue without its records`;
   }
   return (

@@ -14,5 +14,6 @@ export function electionFacts(image: MetadataImageView, partition: PartitionImag
       (id) => isActive(image, id) && !canLead(image, partition, id),
     ),
     areAllDirectoriesReplaced: areAllDirectoriesReplaced(image, partition),
+    ...(partition.addingReplicas.length > 0 && { adding: partition.addingReplicas }),
   };
 }

@@ -41,7 +41,7 @@ export function isOnlineDirectory(
 
 /**
  * Returns whether no replica is in the log directory in which it last caught up: each directory is gone, or was replaced
- * (`assign-replicas-to-dirs.ts`).
+ * (`assign-replicas-to-dirs.ts`). A replica that a reassignment is adding may never have caught up, so it does not count.
  */
 export function areAllDirectoriesReplaced(
   image: MetadataImageView,
@@ -50,6 +50,7 @@ export function areAllDirectoriesReplaced(
   if (metadataVersionOf(image) < MetadataVersion.DIRECTORY_ASSIGNMENT) return false;
   return partition.replicas.every(
     (brokerId, at) =>
+      partition.addingReplicas.includes(brokerId) ||
       partition.directories[at] === DIRECTORY_MIGRATING ||
       !isOnlineDirectory(image, partition, brokerId),
   );

@@ -12,6 +12,7 @@ import type { KafkaConfig } from '../../config/kafka-config.ts';
 import { MetadataVersion } from '../../metadata/features.ts';
 import {
   DIRECTORY_LOST,
+  DIRECTORY_MIGRATING,
   LeaderRecoveryState,
   type MetadataImageView,
   metadataVersionOf,
@@ -227,7 +228,15 @@ function setAssignment(
     const directories = draft.replicas.map((brokerId) => {
       if (target.directory?.brokerId === brokerId) return target.directory.directoryId;
       const at = before.replicas.indexOf(brokerId);
-      return at < 0 ? defaultDirectory(image, brokerId) : before.directories[at]!;
+      if (at < 0) return defaultDirectory(image, brokerId);
+      const isUnproven =
+        before.leader === NO_LEADER &&
+        before.addingReplicas.includes(brokerId) &&
+        !draft.addingReplicas.includes(brokerId) &&
+        draft.isr.length + draft.elr.length === 0 &&
+        isOnlineDirectory(image, before, brokerId);
+      // A replica that a replaced reassignment was adding must not pass for one that has had the records.
+      return isUnproven ? DIRECTORY_MIGRATING : before.directories[at]!;
     });
     if (!isSame(directories, before.directories)) record.directories = directories;
   }

@@ -8,7 +8,12 @@
  */
 import { assert } from '../../../../base/assert.ts';
 import type { LogEndReport } from '../../../../protocol/log-end-reports.ts';
-import { NO_LEADER, type PartitionImage, type TopicView } from '../../metadata/image.ts';
+import {
+  DIRECTORY_MIGRATING,
+  NO_LEADER,
+  type PartitionImage,
+  type TopicView,
+} from '../../metadata/image.ts';
 import { sessionTimeoutMs } from '../brokers/broker-heartbeat.ts';
 import { canLead, isActive } from '../brokers/broker-state.ts';
 import { areAllDirectoriesReplaced } from '../brokers/directories.ts';
@@ -63,9 +68,7 @@ function recover(
   const [lastLeaderId] = partition.lastKnownElr;
   const complete = mostComplete(reports, intactId ?? lastLeaderId);
   const online = complete.filter(({ brokerId }) => canLead(image, partition, brokerId));
-  // A replica that has kept its directory shows that an empty partition has lost nothing.
-  const kept = online.filter(({ condition }) => condition !== 'recreated');
-  const equals = kept.length > 0 ? kept : online;
+  const equals = bestWitnesses(partition, online);
   // Among equal logs, the last leader is also Apache Kafka's choice.
   const best = equals.find(({ brokerId }) => brokerId === lastLeaderId) ?? equals[0];
   if (best === undefined) return;
@@ -84,6 +87,25 @@ function recover(
         `because its log is the most complete (${describe(reports)})`,
     );
   }
+}
+
+/**
+ * Chooses among equal logs. A replica that has kept its directory shows that an empty partition has lost nothing, and a
+ * recreated one reports the loss when it leads. One that may never have had the records can do neither.
+ */
+function bestWitnesses(
+  { replicas, addingReplicas, directories }: PartitionImage,
+  reports: readonly LogEndReport[],
+): readonly LogEndReport[] {
+  const recreated = reports.filter(({ condition }) => condition === 'recreated');
+  if (recreated.length === 0) return reports;
+  const kept = reports.filter(
+    ({ brokerId, condition }) =>
+      condition !== 'recreated' &&
+      !addingReplicas.includes(brokerId) &&
+      directories[replicas.indexOf(brokerId)] !== DIRECTORY_MIGRATING,
+  );
+  return kept.length > 0 ? kept : recreated;
 }
 
 /** Returns whether the replica is online, or its broker is starting. */
@@ -129,7 +151,8 @@ export function uncleanCandidates(
   );
   if (best.length > 0) return best.map(({ brokerId }) => brokerId);
   const unreported = online.filter((id) => !reports.some(({ brokerId }) => brokerId === id));
-  return unreported.length > 0 ? unreported : online;
+  if (unreported.length > 0) return unreported;
+  return bestWitnesses(partition, reports).map(({ brokerId }) => brokerId);
 }
 
 function describe(reports: readonly LogEndReport[]): string {
