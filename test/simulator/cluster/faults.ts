@@ -296,7 +296,8 @@ export class Faults {
       (['running', 'kill', 'shutdown'] as const).slice(fault === 'damage' ? 0 : 1),
     );
     if (moment !== 'running') this.stop(nodeId, moment);
-    if (moment === 'kill') stage.judge.findings.beforeFault(stage.readDisks());
+    operator.beforeDamage = stage.readDisks();
+    if (moment === 'kill') stage.judge.findings.beforeFault(operator.beforeDamage);
     stage.isDamaged = true;
     if (fault === 'removedSegments') removeOldestSegments(stage, nodeId);
     else damageFiles(stage, nodeId, { moment, mayLoseMetadata: this.mayLoseMetadataOf(nodeId) });

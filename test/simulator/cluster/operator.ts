@@ -1,23 +1,29 @@
 /** Does what the manual tells an operator to do, and nothing else, and waits until the cluster has recovered. */
 import type { Broker } from '../../../src/broker/broker.ts';
 import type { MetadataImageView } from '../../../src/broker/core/metadata/image.ts';
+import { repairFiles } from '../../../src/broker/runtime/offline/repair-directory.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { askAny, deleteRemoteRecords } from './clients/admin.ts';
 import type { Agent, Script } from './clients/agent.ts';
 import { CoordinatorRoute, Route } from './clients/routing.ts';
 import { SHARE_GROUP, SHARE_TOPIC } from './clients/share-member.ts';
+import type { Disks } from './judge/disks.ts';
 import type { Stage } from './stage.ts';
 import { RECOVERY_MS, type Workload } from './workload.ts';
 
 /** How long the operator watches an offline partition before it gives up its records. */
 const UNCLEAN_ELECTION_DELAY_MS = 8000;
 const UNCLEAN = 1;
+const NO_GOOD_COPY =
+  / in (\/[^/]+)\/([^/]+)\/\d+\.log, offsets (\d+) .* because (broker \d+ has no good copy(, |\.))+ See/;
 /** A process also stops waiting for its disk, which replication can keep busy. */
 const DRAIN_MS_MAX = 5000;
 
 export class Operator {
   /** The nodes that have lost a log directory, or had one replaced by a backup, since the cluster was last whole. */
   readonly replaced: Set<number> = new Set();
+  /** The disks just before the last damage. */
+  beforeDamage: Disks | null = null;
   private readonly stage: Stage;
   private readonly workload: Workload;
 
@@ -92,6 +98,7 @@ export class Operator {
         electAtMs = stage.nowMs + UNCLEAN_ELECTION_DELAY_MS;
         [wantedOffset, recentOffset] = [recentOffset, this.image.metadataOffset];
         this.electReplaced();
+        if (stage.isDamaged) this.giveUpDamage(this.beforeDamage!);
       }
       return this.findUnhealthy(wantedOffset);
     }, RECOVERY_MS);
@@ -143,6 +150,32 @@ export class Operator {
         this.workload.spawn('the deletion', (it) =>
           deleteRemoteRecords(it, new Route(it, name, index)),
         );
+    }
+  }
+
+  /**
+   * "Start a replica that has the records, seek past them, or give them up." A follower cannot copy past damage, so this
+   * gives up damaged records, but only those that no other disk had before the damage.
+   */
+  private giveUpDamage(before: Disks): void {
+    const { stage } = this;
+    const { machines, judge } = stage;
+    for (const { nodeId, sim, isUp } of machines.nodes) {
+      const hopeless = (isUp ? [...sim.broker.findings.values()] : []).flatMap(({ sentence }) => {
+        const [, directory, name, offset] = NO_GOOD_COPY.exec(sentence) ?? [];
+        if (name === undefined) return [];
+        const others = before.of(name).copies.filter((it) => it.nodeId !== nodeId);
+        const isOnlyCopy = others.every(({ endOffset }) => endOffset <= Number(offset));
+        return isOnlyCopy ? { directory: directory!, name } : [];
+      });
+      if (hopeless.length === 0) continue;
+      this.shutDown([nodeId]);
+      for (const { directory, name } of hopeless) {
+        stage.note(`node ${nodeId} gives up the damaged records of ${name}`);
+        judge.findings.onShortened(name);
+        repairFiles(machines.disk(nodeId), directory);
+      }
+      this.start(nodeId);
     }
   }
 

@@ -6,6 +6,7 @@ import { FIRST_PAGE } from '../../../../src/broker/core/why/node-facts.ts';
 import { explainAll } from '../../../../src/broker/core/why/subjects.ts';
 import { verifySegmentSync } from '../../../../src/broker/log/soundness/verify-segment.ts';
 import { reloadProducers } from '../../../../src/broker/log/truncation/log-truncation.ts';
+import { repairFiles } from '../../../../src/broker/runtime/offline/repair-directory.ts';
 import { factsPage } from '../../../../src/broker/server/diagnostics/node-facts.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { decodeBatches } from '../../../../src/protocol/records/decode-batch.ts';
@@ -80,6 +81,33 @@ describe('a repair', () => {
     cluster.restart(3);
     cluster.awaitRepairs(1);
     cluster.expectComplete(1);
+  });
+
+  it('a follower that lacks the only, damaged copy of a batch rejoins once the operator has given it up', () => {
+    const cluster = new DamageCluster(3);
+    for (const nodeId of [2, 3]) cluster.kill(nodeId, 'power');
+    cluster.append();
+    cluster.runFor(50);
+    cluster.kill(1);
+    cluster.flipAt(1, 0);
+    for (const nodeId of [1, 2, 3]) cluster.restart(nodeId);
+    cluster.start().runUntil(() => cluster.leaderId === 1, 'the election of the longest log');
+    cluster.append();
+    cluster.runFor(10_000);
+    expect(cluster.log(2).logEndOffset).toBe(0);
+    expect(cluster.findings(1)).toContainEqual(
+      expect.stringMatching(
+        /offsets 0 to 1 .* broker 2 has no good copy, broker 3 has no good copy/,
+      ),
+    );
+    cluster.stopCleanly(1);
+    repairFiles(cluster.disk(1), '/data');
+    cluster.restart(1);
+    cluster.start().awaitInSync();
+    expect([...cluster.consume(2).values.keys()]).toEqual([2, 3]);
+    expect(cluster.findings(1)).toEqual([
+      expect.stringMatching(/^recordsMissing: .* without offsets 0 to 1/),
+    ]);
   });
 
   it("a broker's facts have the scrubber's progress, and the damage that it has found", () => {
