@@ -1,7 +1,8 @@
 /**
  * One tick of a broker. The steps run in a fixed order, which makes the broker deterministic (docs/internals/design.md):
  * completions, frames, deadlines, then writing and advancing until nothing changes, then sending. Large responses and
- * responses to woken Fetch requests are sent earlier, together with any others that are ready on their connection.
+ * responses to woken Fetch requests are sent earlier, together with any others that are ready on their connection. A
+ * producer's acknowledgement that is ready always leaves before them.
  *
  * A tick handles a bounded number of frames and bytes. The bound is a count, never a time, and limits how long one busy
  * connection can delay the others.
@@ -330,19 +331,18 @@ function settle(broker: Parts, repliedBytesMax: number): void {
     if (broker.isReady) {
       for (const it of broker.coordinators) if (it.advance(nowMs, wallMs)) hasMoved = true;
     }
+    const { waiting } = broker;
+    // The acknowledgements are queued before the fetches that the same records have woken.
+    for (const parked of waiting.takeFinishedProduces())
+      broker.reply(parked.ticket, parked.response);
     for (const fetch of broker.sharePartitions.waiting.takeWoken()) {
       serveShareFetch(broker, fetch);
     }
-    const { waiting } = broker;
-    if (waiting.hasWoken) {
-      if (broker.connections.repliedBytes < repliedBytesMax) {
-        for (const fetch of waiting.takeWokenFetches()) {
-          serveWokenFetch(broker, fetch);
-          if (broker.connections.repliedBytes >= repliedBytesMax) break;
-        }
+    if (waiting.hasWoken && broker.connections.repliedBytes < repliedBytesMax) {
+      for (const fetch of waiting.takeWokenFetches()) {
+        serveWokenFetch(broker, fetch);
+        if (broker.connections.repliedBytes >= repliedBytesMax) break;
       }
-      for (const parked of waiting.takeFinishedProduces())
-        broker.reply(parked.ticket, parked.response);
     }
     if (deliver(broker)) hasMoved = true;
     if (!hasMoved && !broker.logs.hasQueued) break;
@@ -351,9 +351,8 @@ function settle(broker: Parts, repliedBytesMax: number): void {
 }
 
 /**
- * Serves a parked fetch that was woken, and sends its response immediately, before the Produce response that woke it.
- * This lowers end-to-end latency: the records wait neither for the rest of the tick nor for another send. A tick's
- * first send takes 68 us, a later one 22 us (`profile latency`).
+ * Serves a parked fetch that was woken, and sends its response immediately. This lowers end-to-end latency: the records
+ * wait only for the acknowledgements that are ready, and not for the rest of the tick.
  */
 function serveWokenFetch(broker: Parts, fetch: ParkedFetch): void {
   const slot = broker.connections.findSlot(fetch.ticket);

@@ -84,6 +84,8 @@ export class Connections {
   readonly turnedAway: RejectedConnections = new RejectedConnections();
   private readonly closed: Connection[] = [];
   private readonly withReplies: Set<Connection> = new Set();
+  /** The connections that got a Produce or EndTxn response since the last send. A connection may occur twice. */
+  private readonly acknowledged: Connection[] = [];
   /** The connections with responses that are ready but unsent. */
   private readonly withUnsent: Set<Connection> = new Set();
 
@@ -331,6 +333,9 @@ export class Connections {
       connection.unansweredProduceCount--;
       connection.unansweredProduceBytes -= slot.sizeBytes;
     }
+    if (slot.apiKey === ApiKey.Produce || slot.apiKey === ApiKey.EndTxn) {
+      if (this.acknowledged.at(-1) !== connection) this.acknowledged.push(connection);
+    }
     this.withReplies.add(connection);
     return sizeBytes;
   }
@@ -349,6 +354,7 @@ export class Connections {
 
   /** Passes all responses that are next in order to the transport, with one send per connection. */
   sendReady(nowMs: number): void {
+    this.sendAcknowledgements(nowMs);
     for (const connection of this.withReplies) {
       this.sendRepliesOf(connection, nowMs);
       const { connectionId } = connection.requester;
@@ -363,8 +369,19 @@ export class Connections {
    * has just completed, and for a large response that is still in the CPU cache.
    */
   sendNow(connectionId: number, nowMs: number): void {
+    this.sendAcknowledgements(nowMs);
     const connection = this.byId.get(connectionId);
     if (connection !== undefined) this.sendRepliesOf(connection, nowMs);
+  }
+
+  /**
+   * Precedes every other send, so that a producer has its acknowledgement before a consumer has the records. Apache
+   * Kafka nearly always has that order, and tests that install their handler after `await send()` depend on it.
+   */
+  private sendAcknowledgements(nowMs: number): void {
+    for (const connection of takeAll(this.acknowledged)) {
+      if (!connection.isGone) this.sendRepliesOf(connection, nowMs);
+    }
   }
 
   private sendRepliesOf(connection: Connection, nowMs: number): void {

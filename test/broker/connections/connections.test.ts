@@ -1,5 +1,5 @@
 /** Request ordering, backpressure and memory limits of connections. */
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import type { Connection } from '../../../src/broker/connections/connection.ts';
 import { Connections, type QueueLimits } from '../../../src/broker/connections/connections.ts';
@@ -49,22 +49,6 @@ describe('a client that closes', () => {
     expect(sim.broker.connections.size).toBe(1);
     expect(sim.broker.connections.hasClientTickets).toBe(false);
     expect(sim.broker.waiting.fetchCount + sim.broker.waiting.produceCount).toBe(0);
-  });
-});
-
-describe('a fetch that is woken', () => {
-  it('a woken fetch has its response sent before those that were ready earlier in the tick', () => {
-    const sim = new SimBroker();
-    const [consumer, other, producer] = [sim.connect(), sim.connect(), sim.connect()];
-    createSimTopic(sim, consumer, 't');
-    consumer.send('Fetch', 12, fetchRequest('t', 0, 0, { maxWaitMs: 60_000 }));
-    sim.settle();
-    const send = vi.spyOn(sim.net, 'send');
-    other.send('ApiVersions', 0, {});
-    producer.send('Produce', PRODUCE_BY_NAME, produceRequest('t', 0, batchOf(['a']), -1));
-    sim.settle();
-    const order = [consumer, other, producer].map(({ connectionId }) => connectionId);
-    expect(send.mock.calls.map(([connectionId]) => connectionId)).toEqual(order);
   });
 });
 

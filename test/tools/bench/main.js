@@ -32,6 +32,7 @@ npm run bench -- publish       add the saved results to docs/reference/benchmark
   --minutes N            run the benchmarks that fit into the time; without names, those that have no results for this commit
   --only odradek|kafka   one kind instead of both in turn
   --against COMMIT       another commit of this repository in place of Apache Kafka; nothing is kept
+  --with-kafka           with --against: Apache Kafka too, as a third broker
   --quick                fewer rounds, less data
   --case PATTERN         ${WITH_CASES.join(', ')}: only the cases whose names match
   --full                 add the cases that the default omits
@@ -54,6 +55,7 @@ const WITHOUT_DATA = [
   'groups-large',
   'compose',
   'consumer-restart',
+  'acknowledgement',
   'waits',
   'idle-consumers',
   'shared-client-id',
@@ -72,6 +74,7 @@ const ON_DISK = ['disk'];
 const OF_TWO = [
   'compose',
   'consumer-restart',
+  'acknowledgement',
   'capacity',
   'bursts',
   ...['startup', 'produce', 'consume', 'latency', 'restart', 'memory', 'groups', 'compaction'],
@@ -96,6 +99,7 @@ function parseOptions() {
       minutes: { type: 'string' },
       only: { type: 'string' },
       against: { type: 'string' },
+      'with-kafka': { type: 'boolean', default: false },
       quick: { type: 'boolean', default: false },
       full: { type: 'boolean', default: false },
       case: { type: 'string' },
@@ -109,6 +113,7 @@ function parseOptions() {
   const options = {
     kinds: values.only === undefined ? KINDS : [values.only],
     against: values.against,
+    isWithKafka: values['with-kafka'],
     isQuick: values.quick,
     isFull: values.full,
     casePattern: values.case,
@@ -192,7 +197,7 @@ function isPartial({ isQuick, casePattern, kinds }, report) {
 }
 
 /** Returns the error in the command line, or null if it is valid. */
-function findSlip(names, { kinds, against, minutes, casePattern }) {
+function findSlip(names, { kinds, against, isWithKafka, minutes, casePattern }) {
   const unknown = names.filter(
     (name) => !BENCHES.includes(name) && !/^(profile|guard)\b/.test(name),
   );
@@ -201,6 +206,9 @@ function findSlip(names, { kinds, against, minutes, casePattern }) {
   if (minutes !== undefined && !(minutes > 0)) return '--minutes takes a number above 0';
   if (casePattern !== undefined && !WITH_CASES.includes(names.join())) {
     return `--case is for one of ${WITH_CASES.join(', ')}`;
+  }
+  if (isWithKafka && (against === undefined || names.some((name) => !OF_TWO.includes(name)))) {
+    return `--with-kafka goes with --against, and is for ${OF_TWO.join(', ')}`;
   }
   if (against !== undefined) {
     if (kinds.length === 1) return '--against compares two: it goes without --only';
@@ -255,7 +263,7 @@ async function main() {
   }
   if (options.against !== undefined) {
     options.other = buildCommit(options.against);
-    options.kinds = ['odradek', 'other'];
+    options.kinds = ['odradek', 'other', ...(options.isWithKafka ? ['kafka'] : [])];
   }
   if (options.minutes !== undefined) measureInTime(options, names);
   else for (const name of chooseNames(names, options)) await runBench(name, options);

@@ -22,6 +22,7 @@ export const PLAN = {
   memory: { seconds: [0, 150], megabytes: 1000 },
   groups: { seconds: [95, 16] },
   'consumer-restart': { seconds: [60, 0] },
+  acknowledgement: { seconds: [15, 7] },
   waits: { seconds: [95, 30] },
   'idle-consumers': { seconds: [65, 12] },
   'shared-client-id': { seconds: [30, 10] },

@@ -188,10 +188,14 @@ export function roundsOf({ rounds, rows, curves }) {
 
 function rowLines({ kinds, rows }) {
   const isOfBuilds = kinds.includes('other');
-  const hasRatio = kinds.length === 2 && (isOfBuilds || kinds.includes('kafka'));
+  const isComparison = isOfBuilds || (kinds.length === 2 && kinds.includes('kafka'));
+  const baselines = isComparison ? kinds.filter((kind) => kind !== 'odradek') : [];
   // Goals refer to other brokers or to a single build, so a comparison of two builds omits them.
   const hasGoal = !isOfBuilds && rows.some(({ goal }) => goal !== undefined);
-  const names = [...kinds.map((kind) => kindNames[kind]), ...(hasRatio ? ['ratio'] : [])];
+  const names = [
+    ...kinds.map((kind) => kindNames[kind]),
+    ...baselines.map((kind) => (baselines.length === 1 ? 'ratio' : `ratio to ${kindNames[kind]}`)),
+  ];
   const last = [
     ...(hasGoal ? ['goal'] : []),
     ...(isOfBuilds ? ['beyond chance (the range of each)'] : []),
@@ -202,7 +206,9 @@ function rowLines({ kinds, rows }) {
     const figures = kinds.map((kind) =>
       isOfBuilds ? formatNumber(row.medians[kind]) : spreadText(row.samples[kind]),
     );
-    if (hasRatio) figures.push(formatNumber(row.ratio));
+    for (const kind of baselines) {
+      figures.push(formatNumber(baselines.length === 1 ? row.ratio : row.ours / row.medians[kind]));
+    }
     if (hasGoal) figures.push(goalText(row.goal) + verdictText(row.isMet));
     if (isOfBuilds) figures.push(comparisonText(row));
     lines.push(tableLine([row.label, row.unit, ...figures]));
