@@ -23,6 +23,7 @@ const BODY_PREFIX = 'export default ';
 /** The diagnostics channels of src/platform/process/code-cache-channels.ts. */
 const BROKER_STOPPED = 'odradek:broker:stopped';
 const BROKER_RESTART = 'odradek:broker:restart';
+const STARTUP_COMPILED = 'odradek:startup:compiled';
 
 /** Runs the bundled CLI. `isStart` is true for `odradek start` and `odradek host`. */
 function runCommand(dist, isStart) {
@@ -35,14 +36,18 @@ function runCommand(dist, isStart) {
  * scripts that are already loaded, as in the executable's startup snapshot.
  *
  * A cache has only the functions that had run when it was saved, and a first startup checks and loads no logs. So the first
- * restart saves the cache again, and every later startup prefers that one.
+ * restart saves the cache again, and every later startup prefers that one. `odradek run` has a cache of its own, because it
+ * calls almost none of the client's functions.
  */
 function openBundle(dist, isStart, moduleByName = new Map()) {
   const bundle = join(dist, 'bundle');
-  const cacheDirectories = makeCacheDirectories(
-    join(dist, 'compiled'),
-    isStart ? ['restart', 'start'] : ['commands', 'restart', 'start'],
-  );
+  const isRun = process.argv[2] === 'run';
+  const ownNames = isStart ? [] : isRun ? ['run', 'commands'] : ['commands'];
+  const cacheDirectories = makeCacheDirectories(join(dist, 'compiled'), [
+    ...ownNames,
+    'restart',
+    'start',
+  ]);
   // Node's cache (22.8 and later) covers the packages that commands load lazily, and everything if ours is unavailable.
   if (!isStart || cacheDirectories.length === 0) Module.enableCompileCache?.();
   if (cacheDirectories.length === 0 && moduleByName.size === 0) {
@@ -64,7 +69,13 @@ function openBundle(dist, isStart, moduleByName = new Map()) {
       clearInterval(timer);
       scripts.saveCache(cacheName);
     }, SAVE_AFTER_MS).unref();
+    // A broker that shuts down before the timer, as in a short `odradek run`, saves its cache last.
+    subscribe(STARTUP_COMPILED, () =>
+      process.once('beforeExit', () => scripts.saveCache(cacheName)),
+    );
   } else {
+    // `odradek run` ends with `process.exit` or a signal. It saves its cache while it waits for the broker anyway.
+    if (isRun) subscribe(STARTUP_COMPILED, () => scripts.saveCacheSync('run'));
     // A failed command has run too little code to be worth caching.
     process.once('beforeExit', (exitCode) => {
       if (exitCode === 0) scripts.saveCache('commands');
@@ -214,31 +225,43 @@ class Scripts {
     return undefined;
   }
 
-  /**
-   * Saves the caches that are missing, and at a restart also those from a first startup. Each write is atomic, even on
-   * power loss or with concurrent writers.
-   */
-  async saveCache(cacheName) {
-    const { access, rename, rm, utimes, writeFile } = fs.promises;
+  /** Returns the caches to save, each only once: those that are missing, and at a restart also those from a first startup. */
+  takeUnsaved(cacheName) {
     const cacheDirectory = this.cacheDirectories.find((it) => basename(it) === cacheName);
-    for (const { name, seconds, script, usedCache } of this.unsaved.splice(0)) {
-      const isWanted = usedCache === null || (usedCache === 'start' && cacheName === 'restart');
-      if (!isWanted || cacheDirectory === undefined) continue;
-      const path = join(cacheDirectory, name);
-      const temporaryPath = temporaryPathOf(path);
-      try {
-        await access(cacheDirectory, fs.constants.W_OK);
-        await writeFile(temporaryPath, script.createCachedData(), { flush: true });
-        await utimes(temporaryPath, seconds, seconds);
-        await rename(temporaryPath, path);
-        // The restart's cache was missing or invalid. An invalid one would hide this cache.
-        if (cacheName === 'start')
-          await rm(join(cacheDirectory, '../restart', name), { force: true });
-      } catch {
-        // The next run compiles the script again.
-        await rm(temporaryPath, { force: true }).catch(() => {});
-      }
-    }
+    if (cacheDirectory === undefined) return [];
+    return this.unsaved
+      .splice(0)
+      .filter(
+        ({ usedCache }) => usedCache === null || (usedCache === 'start' && cacheName === 'restart'),
+      )
+      .map((it) => ({ path: join(cacheDirectory, it.name), ...it }));
+  }
+
+  saveCacheSync(cacheName) {
+    for (const { path, seconds, script } of this.takeUnsaved(cacheName))
+      writeCacheFile(path, seconds, script);
+  }
+
+  /** Saves the files concurrently, because a shutdown waits for their fsyncs. */
+  saveCache(cacheName) {
+    for (const unsaved of this.takeUnsaved(cacheName)) void saveCacheFile(unsaved, cacheName);
+  }
+}
+
+/** Saves a cache without blocking the event loop. The write is atomic, even on power loss or with concurrent writers. */
+async function saveCacheFile({ path, name, seconds, script }, cacheName) {
+  const { access, rename, rm, utimes, writeFile } = fs.promises;
+  const temporaryPath = temporaryPathOf(path);
+  try {
+    await access(dirname(path), fs.constants.W_OK);
+    await writeFile(temporaryPath, script.createCachedData(), { flush: true });
+    await utimes(temporaryPath, seconds, seconds);
+    await rename(temporaryPath, path);
+    // The restart's cache was missing or invalid. An invalid one would hide this cache.
+    if (cacheName === 'start') await rm(join(path, '../../restart', name), { force: true });
+  } catch {
+    // The next run compiles the script again.
+    await rm(temporaryPath, { force: true }).catch(() => {});
   }
 }
 

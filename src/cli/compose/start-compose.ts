@@ -16,6 +16,7 @@ import {
   findFiles,
   readProject,
 } from '../../containers/compose/file/project.ts';
+import { announceStartupCompiled } from '../../platform/process/code-cache-channels.ts';
 import { exitIfOutputIsStuck } from '../../platform/process/non-blocking-output.ts';
 import { LazyPinoLogger } from '../../platform/process/pino-logger.ts';
 import { differsIn, modeOf } from '../../protocol/config/strict-mode.ts';
@@ -91,6 +92,7 @@ export async function startCompose(options: OptionValues, announce: Announcer): 
         lines: stackLines(stack, choice, project),
       });
     logger.level = logLevel;
+    if (!stack.isStopping) announceStartupCompiled();
   } catch (error) {
     if (stack.isStopping) return;
     // The errors of the shutdown only follow from this one.

@@ -2,6 +2,7 @@
 
 import type { OptionValues } from 'commander';
 import { appliedVariablesText } from '../../platform/config/environment.ts';
+import { announceStartupCompiled } from '../../platform/process/code-cache-channels.ts';
 import type { Announcement } from '../../start/addresses.ts';
 import { bootstrapServersOf } from '../../start/addresses.ts';
 import type { RunBroker, RunSettings } from '../../testing/run/run-settings.ts';
@@ -17,6 +18,8 @@ export type RunOptions = RunSettings & {
   readonly variables: readonly Variable[];
   /** Whether the broker logs to standard error. Otherwise its log appears only after a failure. */
   readonly showsLog: boolean;
+  /** The broker of a run without an audit, which was spawned before this module was loaded. */
+  readonly spawned?: TemporaryBroker | undefined;
 };
 
 type StartedBroker = RunBroker & {
@@ -31,10 +34,13 @@ export async function startRunBroker(
   const { options, showsLog, audit } = settings;
   // A repetition must not overwrite the recording of the failure.
   const unrecorded = isQuiet && { record: undefined, recordMegabytes: undefined };
-  const broker = new TemporaryBroker(
-    { ...options, ...unrecorded, ...(audit && { testing: true }) },
-    showsLog && !isQuiet,
-  );
+  const broker =
+    settings.spawned ??
+    new TemporaryBroker(
+      { ...options, ...unrecorded, ...(audit && { testing: true }) },
+      showsLog && !isQuiet,
+    );
+  announceStartupCompiled();
   const announcement = await broker.ready();
   const { warnings, consoleUrl, brokers, caFile, variables = [] } = announcement;
   if (isFirst && variables.length > 0) printNote(`odradek: ${appliedVariablesText(variables)}`);

@@ -15,6 +15,7 @@ import { addChaosOptions, takeChaosOptions } from './chaos-options.ts';
 import { addCheckOptions, takeCheckOptions } from './check-options.ts';
 import type { Variable } from './run-environment.ts';
 import { groupOptions } from './run-help.ts';
+import { TemporaryBroker } from './temporary-broker.ts';
 import {
   containerSource,
   replaceAllOption,
@@ -58,8 +59,16 @@ export function addRun(program: Command): Command {
       const source = testcontainers ? await containerSource(run, options) : undefined;
       const json = (value: unknown): void => printLine(withoutCommands(jsonText(value)));
       const printer = { note: printNote, annotate: printWorkflowCommand, json };
-      const settings = { options, variables, showsLog, audit, source, printer };
-      const { runCampaign, runWithBroker } = await import('./run.ts');
+      if (faults === null) options['reportsClientEvents'] = true;
+      // The broker starts while this process loads its other code. An audit first checks that it can write its report.
+      const spawned = audit === null ? new TemporaryBroker(options, showsLog) : undefined;
+      const settings = { options, variables, showsLog, audit, source, printer, spawned };
+      const { runCampaign, runWithBroker } = await import('./run.ts').catch(
+        async (error: unknown) => {
+          await spawned?.stop();
+          throw error;
+        },
+      );
       if (faults === null) await runWithBroker(command, settings);
       else await runCampaign(command, settings, faults);
     });

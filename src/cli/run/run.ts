@@ -32,8 +32,7 @@ export async function runWithBroker(
   const { audit, source, printer } = settings;
   if (audit !== null) beginReport(audit, printer);
   const hints = new RunHints(settings);
-  const options = { ...settings.options, reportsClientEvents: true };
-  const started = await startRunBroker({ ...settings, options }, { isFirst: true, isQuiet: false });
+  const started = await startRunBroker(settings, { isFirst: true, isQuiet: false });
   const broker = started.process;
   broker.onClientEvent = (event) => hints.add(event);
   // The brokers of containers run in this process.

@@ -33,6 +33,7 @@ export class TemporaryBroker {
   onClientEvent: (published: PublishedEvent) => void = () => {};
   private readonly child: ChildProcess;
   private readonly options: OptionValues;
+  private readonly announcement: Promise<Announcement | null>;
   private startupWarnings: readonly string[] = [];
 
   constructor(options: OptionValues, showsLog: boolean) {
@@ -54,6 +55,9 @@ export class TemporaryBroker {
       else if (it.event === 'clientEvent') this.onClientEvent(it);
       else if (!showsLog) printNote(`odradek: ${it.text}`);
     });
+    this.announcement = announcementOf(this.child);
+    // `ready` reports a failed spawn, but may be called later.
+    this.announcement.catch(() => {});
     this.ended = new Promise((resolve) => {
       this.child.once('close', (code, signal) => resolve(exitText(code, signal)));
     });
@@ -65,7 +69,7 @@ export class TemporaryBroker {
 
   /** Resolves when the broker accepts clients. */
   async ready(): Promise<Announcement> {
-    const announcement = await announcementOf(this.child);
+    const announcement = await this.announcement;
     this.startupWarnings = announcement?.warnings ?? [];
     if (announcement !== null) return announcement;
     throw startupError(this.options, await this.ended, this.log);

@@ -4,7 +4,10 @@ import { HaltError } from '../../base/halt.ts';
 import { type BrokerProcess, StoppedAtStartError } from '../../broker/runtime/broker-process.ts';
 import { hasRunBefore } from '../../broker/runtime/is-unformatted.ts';
 import { canonicalHostName } from '../../platform/net/canonical-host-name.ts';
-import { announceRestart } from '../../platform/process/code-cache-channels.ts';
+import {
+  announceRestart,
+  announceStartupCompiled,
+} from '../../platform/process/code-cache-channels.ts';
 import { exitIfOutputIsStuck } from '../../platform/process/non-blocking-output.ts';
 import type { Ownership } from '../../platform/process/parent-exit.ts';
 import type { DryRun } from '../../start/check-launch.ts';
@@ -116,6 +119,7 @@ async function prepare(options: StartOptions): Promise<Launch> {
 }
 
 async function serve({ logger, services }: Launch, { closed }: BrokerProcess): Promise<void> {
+  announceStartupCompiled();
   try {
     await closed;
   } catch (error) {

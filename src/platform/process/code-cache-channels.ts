@@ -11,3 +11,8 @@ export function announceBrokerStopped(): void {
 export function announceRestart(): void {
   channel('odradek:broker:restart').publish(undefined);
 }
+
+/** Announces that `odradek start` serves clients, or that `odradek run` has loaded its code and only waits for its broker. */
+export function announceStartupCompiled(): void {
+  channel('odradek:startup:compiled').publish(undefined);
+}

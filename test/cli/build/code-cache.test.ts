@@ -1,20 +1,23 @@
 // Tests the V8 code cache of the CLI (bin/compiled.cjs).
 import { execFile, execFileSync } from 'node:child_process';
 import {
+  cpSync,
   mkdirSync,
   readdirSync,
   readFileSync,
   rmSync,
   statSync,
+  symlinkSync,
   utimesSync,
   writeFileSync,
 } from 'node:fs';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { beforeEach, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { root } from '../../support/run.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
-import { buildProgram, Program } from '../program-process.ts';
+import { buildProgram, Program, preloading } from '../program-process.ts';
 
 const runner = fileURLToPath(new URL('../../../bin/compiled.cjs', import.meta.url));
 const RUN = 'require(process.argv[1]).runCommand(process.argv[2], false);';
@@ -124,6 +127,85 @@ it('odradek start announces a restart only on a directory where a node has run',
     expect(await program.stop()).toBe(0);
     expect(program.output.includes('RESTART')).toBe(isRestart);
   }
+});
+
+describe('on a fresh installation', () => {
+  let installation: string;
+  beforeEach(() => {
+    buildProgram();
+    installation = temporaryDirectory();
+    for (const path of ['bin', 'dist/bundle', 'package.json'])
+      cpSync(join(root, path), join(installation, path), { recursive: true });
+    symlinkSync(join(root, 'node_modules'), join(installation, 'node_modules'), 'junction');
+  });
+
+  const odradek = (words: string[], env = {}) =>
+    promisify(execFile)(process.execPath, [join(installation, 'bin/odradek.js'), ...words], {
+      cwd: installation,
+      env: { ...process.env, ...env },
+    });
+  const EMPTY_COMMAND = ['--', process.execPath, '-e', '0'];
+
+  /** Returns the time of the last change of each cache file, by its directory and its name without the hash. */
+  function cacheFiles(): Record<string, number> {
+    const directory = join(installation, 'dist/compiled');
+    const paths = readdirSync(directory, { recursive: true, encoding: 'utf8' });
+    const entries = paths
+      .filter((path) => path.includes('.cjs'))
+      .map((path) => [
+        `${basename(dirname(path))}/${basename(path).replace(/-[\w-]{8}\.cjs$/, '')}`,
+        statSync(join(directory, path)).ctimeMs,
+      ]);
+    return Object.fromEntries(entries);
+  }
+
+  /** Returns an environment in which each process of `odradek` first runs this code. */
+  function withPreload(code: string) {
+    writeFileSync(join(installation, 'preload.cjs'), code);
+    return { NODE_OPTIONS: preloading(join(installation, 'preload.cjs')) };
+  }
+
+  it('a short odradek run leaves the caches of both its processes, and the next run keeps them', async () => {
+    // On a busy machine, even this run lasts until the broker saves its cache from a timer.
+    const env = withPreload(`
+      const { setInterval } = globalThis;
+      globalThis.setInterval = (act, ms, ...rest) => setInterval(act, ms === 1000 ? 1e6 : ms, ...rest);`);
+    await odradek(['run', ...EMPTY_COMMAND], env);
+    const saved = cacheFiles();
+    const names = ['run/main-parts', 'run/client', 'start/main-parts', 'start/broker'];
+    expect(Object.keys(saved)).toEqual(expect.arrayContaining(names));
+    expect(Object.keys(saved).filter((name) => name.includes('.cjs'))).toEqual([]);
+    await odradek(['run', ...EMPTY_COMMAND], env);
+    expect(cacheFiles()).toEqual(saved);
+  });
+
+  it('odradek run spawns its broker before it loads the large chunks', async () => {
+    const env = withPreload(`
+      if (process.argv[2] === 'run') {
+        const [fs, children] = [require('node:fs'), require('node:child_process')];
+        const [{ openSync }, { spawn }] = [fs, children];
+        fs.openSync = (path, ...rest) => {
+          const [, chunk] = /bundle.(broker|client)-.{8}\\.cjs$/.exec(path) ?? [];
+          if (chunk) console.log(chunk);
+          return openSync(path, ...rest);
+        };
+        children.spawn = (...args) => {
+          console.log('spawn');
+          return spawn(...args);
+        };
+      }`);
+    const { stdout } = await odradek(['run', ...EMPTY_COMMAND], env);
+    expect(stdout.split('\n')[0]).toBe('spawn');
+    expect(stdout).toContain('client');
+  });
+
+  it.each([
+    ['start', '--help'],
+    ['start', '--memory', '--port=0', '--override=num.partitions=many'],
+  ])('%s %s leaves no cache, because it has run too little of the broker', async (...words) => {
+    await odradek(words).catch(() => {});
+    expect(cacheFiles()).toEqual({});
+  });
 });
 
 it('recompiles a changed source, even if its length is the same', () => {

@@ -11,10 +11,20 @@ const TICKS_PER_SECOND = 100;
 
 /** Returns the user and system time of all threads since the process started. */
 export function cpuSeconds(pid) {
+  return statSeconds(pid, 11);
+}
+
+/** Returns the user and system time of this process's descendants that have exited and were waited for. */
+export function childrenCpuSeconds() {
+  return statSeconds('self', 13);
+}
+
+/** Returns the sum of a user time and the system time after it, by the index of the field after the command name. */
+function statSeconds(pid, index) {
   const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
   // The command name, in parentheses, may contain spaces.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  return (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND;
+  return (Number(fields[index]) + Number(fields[index + 1])) / TICKS_PER_SECOND;
 }
 
 /** Like `cpuSeconds`, but with nanosecond resolution, and only for the threads that still exist. */

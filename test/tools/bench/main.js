@@ -44,6 +44,7 @@ npm run bench -- publish       add the saved results to docs/reference/benchmark
 const KINDS = ['odradek', 'kafka'];
 /** These benchmarks write little or no data, so memory need not be pre-touched for them. */
 const WITHOUT_DATA = [
+  'run',
   'beside',
   'stalls',
   'console',
@@ -83,6 +84,7 @@ const OF_TWO = [
 /** These benchmarks can compare two Odradek builds. */
 const OF_TWO_BUILDS = [
   ...OF_TWO,
+  'run',
   'beside',
   'stalls',
   'waits',

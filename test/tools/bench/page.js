@@ -66,6 +66,12 @@ const CLIENT_LOADS = {
   'Consume, share group of 4': ['share', 'share group'],
 };
 
+/** These rows have no counterpart in Apache Kafka. */
+const RUN = {
+  'With the code cache of an earlier run': ['run', 'with a code cache: exec to exit'],
+  'On a fresh installation, as in a CI job': ['run', 'fresh installation: exec to exit'],
+};
+
 const LIBRARIES = {
   'Time that a hosted broker in each of 100 test files adds, against kfake': [
     'hosts',
@@ -100,7 +106,7 @@ const OLDEST_NODE = 'oldest-node';
 /** The benchmarks that the page shows. `npm run bench -- manual` measures them in one run. */
 export const MANUAL = [
   ...new Set(
-    [TIMES, PREBUILT_LOADS, CLIENT_LOADS, LIBRARIES, JAVA_PLUGINS]
+    [TIMES, RUN, PREBUILT_LOADS, CLIENT_LOADS, LIBRARIES, JAVA_PLUGINS]
       .flatMap(Object.values)
       .map(([name]) => name),
   ),
@@ -154,6 +160,13 @@ function comparisons(reports, titles, needsCause) {
   });
 }
 
+function ownFigures(reports, titles) {
+  return Object.entries(titles).flatMap(([title, [name, label]]) => {
+    const row = findRow(reports, name, label);
+    return row === undefined ? [] : { cells: [title, withUnit(row.ours, row.unit)], causes: [] };
+  });
+}
+
 function loads(reports, titles) {
   return Object.entries(titles).flatMap(([title, [name, load]]) => {
     const [rate, cpu] = ['throughput', 'CPU'].map((it) => findRow(reports, name, `${load}: ${it}`));
@@ -198,6 +211,7 @@ export function sectionsOf(reports) {
   const shown = reports.filter(({ name }) => MANUAL.includes(name));
   return {
     machine: `${environment(shown)}\n`,
+    run: table(['`odradek run -- true`', 'Time'], ownFigures(reports, RUN)),
     commits: commitList(shown),
     times: table(
       ['Measurement', 'Odradek', 'Apache Kafka', 'Ratio'],

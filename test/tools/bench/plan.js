@@ -11,6 +11,7 @@ export const CORE = ['startup', 'capacity', 'produce', 'groups', 'suite', 'laten
  */
 export const PLAN = {
   startup: { seconds: [10, 19] },
+  run: { seconds: [5, 7] },
   capacity: { seconds: [70, 28] },
   bursts: { seconds: [60, 7] },
   produce: { seconds: [30, 6] },
