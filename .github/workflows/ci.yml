@@ -71,6 +71,7 @@ jobs:
             kafka,
             released,
             upstream,
+            differential,
             node-20,
             node-24,
             node-newest,

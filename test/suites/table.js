@@ -89,6 +89,13 @@ export const SUITES = [
     isLong: true,
   },
   {
+    name: 'differential',
+    main: 'test/suites/differential/main.js',
+    summary: "generated requests against Apache Kafka's responses",
+    isExclusiveInFull: true,
+    isLong: true,
+  },
+  {
     name: 'windows',
     main: 'test/suites/windows/main.js',
     summary: 'the package and the executable under Wine',

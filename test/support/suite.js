@@ -164,7 +164,7 @@ function unlessStalled(work) {
   return Promise.race([work, stalled]).finally(() => process.off('beforeExit', onEmpty));
 }
 
-function exitWithUsageError(message) {
+export function exitWithUsageError(message) {
   console.error(message);
   process.exit(2);
 }

@@ -2,6 +2,9 @@ import type { Java } from '../kafka/java.js';
 
 export type Ports = { readonly broker: number; readonly controller: number };
 
+/** The configs that give each internal topic one replica. */
+export const ONE_REPLICA: object;
+
 /** Returns the same ports for the same directory, because a voter's record contains its controller port. */
 export function portsOf(directory: string): Promise<Ports>;
 
@@ -14,9 +17,14 @@ export class Node {
     settings?: { readonly configs?: object; readonly java?: Java },
   );
   readonly id: number;
+  readonly directory: string;
+  /** The node's own properties. They apply from the next `format`. */
+  configs: object;
   readonly isRunning: boolean;
   readonly port: number;
   readonly bootstrap: string;
+  /** The address of the controller listener, if the node has one. */
+  readonly address: string;
   /** Writes the properties file, and passes `args` to the storage tool. */
   format(...args: string[]): Promise<void>;
   start(): this;

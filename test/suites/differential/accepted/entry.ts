@@ -1,0 +1,73 @@
+/** The form of an accepted difference, and the questions that an entry can ask about one. */
+import { isDeepStrictEqual } from 'node:util';
+import type { ApiName } from '../../../simulator/messages.ts';
+import type { Message } from '../../../support/tcp-client.ts';
+import type { Difference, Pair } from '../compare.ts';
+import type { Setup } from '../setups.ts';
+import { type RequestStep, valuesAt } from '../step.ts';
+
+/** A request of a sequence, with both masked responses. */
+export type Exchange = Pair<Message> & {
+  readonly step: RequestStep;
+  readonly index: number;
+  /** The number of later steps that were sent before the responses arrived. */
+  readonly waitsFor: number;
+};
+
+/** A difference in its context. */
+export type Scene = {
+  readonly setup: Setup;
+  readonly exchange: Exchange;
+  readonly difference: Difference;
+  /** The exchanges that ended before this one. */
+  readonly history: readonly Exchange[];
+  /** The position of the latest restart, or -1. */
+  readonly restartIndex: number;
+};
+
+export type Accepted = {
+  /** The stored sequence `accepted/NAME` shows the difference. */
+  readonly name: string;
+  readonly reason: string;
+  /**
+   * Set if an ordinary call of a client library can reach the difference: the words with which the compatibility page, or
+   * the page on older releases, names it.
+   */
+  readonly manual?: string;
+  readonly apis: readonly ApiName[];
+  /** The paths of the fields that differ. */
+  readonly paths: readonly string[];
+  /** The pairs of values that may occur, Kafka's first, or a test that admits no others. */
+  readonly values:
+    | readonly (readonly [kafka: unknown, odradek: unknown])[]
+    | ((scene: Scene) => boolean);
+  /** Returns whether the cause that `reason` names is present. */
+  readonly when: (scene: Scene) => boolean;
+  /** The brokers' states may differ afterwards, so the rest of the sequence proves nothing. */
+  readonly endsSequence?: true;
+};
+
+export function accepts({ apis, paths, values, when }: Accepted, scene: Scene): boolean {
+  const { path, kafka, odradek } = scene.difference;
+  if (!apis.includes(scene.exchange.step.api) || !paths.includes(path)) return false;
+  const hasValues =
+    typeof values === 'function'
+      ? values(scene)
+      : values.some((it) => isDeepStrictEqual(it, [kafka, odradek]));
+  return hasValues && when(scene);
+}
+
+/** Returns the values at a path of the request, with their references unresolved. */
+export function requested({ exchange }: Scene, path: string): unknown[] {
+  return valuesAt(exchange.step.request, path);
+}
+
+/** Returns both versions of the struct that has the differing field or, with `levels`, of one that contains that struct. */
+export function parent({ difference }: Scene, levels = 0): Pair<Message> {
+  return difference.parents.at(-1 - levels)!;
+}
+
+/** Returns the earlier exchanges of these APIs. */
+export function earlier({ history }: Scene, ...apis: ApiName[]): Exchange[] {
+  return history.filter(({ step }) => apis.includes(step.api));
+}

@@ -1,0 +1,22 @@
+/**
+ * The accepted differences between Odradek in strict mode and Apache Kafka. The suite fails on any other.
+ *
+ * A difference is fixed instead if an ordinary call of a released client can reach it, and an application could act on it.
+ * Kafka's crashes and hangs are never imitated, and neither is anything that would lose, repeat or reorder a record.
+ */
+import { ADMIN_DIFFERENCES } from './admin.ts';
+import type { Accepted } from './entry.ts';
+import { GROUP_DIFFERENCES } from './groups.ts';
+import { OLDER_RELEASE_DIFFERENCES } from './older-release.ts';
+import { RECORD_DIFFERENCES } from './records.ts';
+import { SHARE_DIFFERENCES } from './share-groups.ts';
+import { STREAMS_DIFFERENCES } from './streams-groups.ts';
+
+export const ACCEPTED: readonly Accepted[] = [
+  ...ADMIN_DIFFERENCES,
+  ...RECORD_DIFFERENCES,
+  ...GROUP_DIFFERENCES,
+  ...SHARE_DIFFERENCES,
+  ...STREAMS_DIFFERENCES,
+  ...OLDER_RELEASE_DIFFERENCES,
+];

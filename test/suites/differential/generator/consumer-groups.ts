@@ -1,0 +1,85 @@
+/** The members C0 and C1 of a consumer group (KIP-848). */
+import { LONG_TIMEOUT_MS } from '../setups.ts';
+import {
+  anyGroup,
+  changedTopics,
+  groupOf,
+  instanceId,
+  isStatic,
+  memberEpoch,
+  memberId,
+} from './members.ts';
+import type { Operation, Script } from './script.ts';
+
+const LEAVE_EPOCH = -1;
+const STATIC_LEAVE_EPOCH = -2;
+
+function validPattern(s: Script): string {
+  return s.pick('~a', '~a.*', '~[ab]', '~(a|c)', '~.*', '^~b$', '~missing', '(?i)~A', '~\\w');
+}
+
+function subscription(s: Script) {
+  const topics = s.sometimes(['~a'], ['~b'], ['~a', '~b'], ['~a', '~missing']);
+  if (s.profile === 'patterns' && s.chance(0.8)) {
+    // The instances of one application share their pattern.
+    const pattern = s.sometimes(
+      s.habit('pattern', () => validPattern(s)),
+      validPattern(s),
+    );
+    return { subscribedTopicNames: s.sometimes([], null, topics), subscribedTopicRegex: pattern };
+  }
+  return {
+    subscribedTopicNames: s.mostly(topics, null, [], ['~bad name'], ['~a', '~a']),
+    subscribedTopicRegex: s.chance(0.03) ? s.pick('[', '*', '(?=a)', '') : null,
+  };
+}
+
+/** Patterns need version 1. */
+function heartbeatVersion(s: Script): number {
+  return s.version('ConsumerGroupHeartbeat', s.profile === 'patterns' ? 1 : 0);
+}
+
+export function joinConsumerGroup(s: Script, c: string): void {
+  const request = {
+    groupId: groupOf(s, c),
+    memberId: s.mostly(`~${c}`, '', `~${c}b`),
+    memberEpoch: 0,
+    instanceId: s.mostly(instanceId(s, c), ''),
+    rackId: s.mostly(null, 'r1', ''),
+    rebalanceTimeoutMs: s.mostly(LONG_TIMEOUT_MS, -1),
+    ...subscription(s),
+    serverAssignor: s.mostly(s.pick(null, 'range', 'range'), 'uniform', 'sticky', ''),
+    topicPartitions: s.mostly([], null),
+  };
+  s.add('ConsumerGroupHeartbeat', request, { actor: c, v: heartbeatVersion(s) });
+}
+
+function heartbeat(s: Script): void {
+  const c = s.pick('C0', 'C0', 'C1');
+  const usualLeave = isStatic(s, c) ? STATIC_LEAVE_EPOCH : LEAVE_EPOCH;
+  const leave = s.pick(LEAVE_EPOCH, usualLeave, s.mostly(LEAVE_EPOCH, STATIC_LEAVE_EPOCH, -3));
+  const request = {
+    groupId: groupOf(s, c),
+    memberId: memberId(s, c),
+    memberEpoch: s.chance(0.12) ? leave : memberEpoch(s, c),
+    instanceId: instanceId(s, c),
+    rebalanceTimeoutMs: s.sometimes(-1, LONG_TIMEOUT_MS),
+    subscribedTopicNames: changedTopics(s),
+    subscribedTopicRegex:
+      s.profile === 'patterns' && s.chance(0.1) ? s.pick(validPattern(s), '') : null,
+    serverAssignor: s.mostly(null, 'range', 'uniform'),
+    rackId: s.mostly(null, 'r2'),
+    topicPartitions: s.sometimes(`$${c}.assignment`, null, null, []),
+  };
+  s.add('ConsumerGroupHeartbeat', request, { actor: c, v: heartbeatVersion(s) });
+}
+
+export const CONSUMER_OPERATIONS: Record<string, Operation> = {
+  JoinConsumerGroup: (s) => joinConsumerGroup(s, s.pick('C0', 'C1')),
+  ConsumerGroupHeartbeat: heartbeat,
+  ConsumerGroupDescribe: (s) =>
+    s.add('ConsumerGroupDescribe', {
+      groupIds: s.some(() => anyGroup(s)),
+      includeAuthorizedOperations: s.chance(0.3),
+    }),
+};

@@ -1,0 +1,125 @@
+/** Sends a sequence to two peers, one step at a time, until its end or a difference that the list does not accept. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type Accepted, accepts, type Exchange, type Scene } from './accepted/entry.ts';
+import { compareResponses, type Pair } from './compare.ts';
+import type { Call, Peer } from './peers/peer.ts';
+import type { Setup } from './setups.ts';
+import { isRead, mayWait, type RequestStep, type Step } from './step.ts';
+
+/** After this time, a broker counts as not responding. */
+const RESPONSE_TIMEOUT_MS = 20_000;
+/** A JoinGroup or SyncGroup counts as waiting if neither peer has responded after this pause and `catchUp`. */
+const WAITING_PAUSE_MS = 40;
+
+export type Rules = {
+  readonly setup: Setup;
+  readonly accepted: readonly Accepted[];
+  /** Resolves when both brokers have restarted. */
+  readonly restart: () => Promise<void>;
+};
+
+export type Outcome = {
+  /** In the order in which the responses arrived. */
+  readonly exchanges: readonly Exchange[];
+  readonly accepted: readonly { readonly entry: Accepted; readonly scene: Scene }[];
+  /** The differences of the last exchange that no entry accepts. */
+  readonly failures: readonly Scene[];
+  /** The number of steps that were sent. */
+  readonly stepCount: number;
+};
+
+type Pending = {
+  readonly step: RequestStep;
+  readonly index: number;
+  readonly calls: readonly [Call, Call];
+};
+
+export async function runInLockstep(
+  steps: readonly Step[],
+  peers: Pair<Peer>,
+  rules: Rules,
+): Promise<Outcome> {
+  const run = new Lockstep([peers.kafka, peers.odradek], rules);
+  for (const step of steps) if (!run.hasEnded) await run.take(step);
+  await Promise.all([peers.kafka.cleanUp(), peers.odradek.cleanUp()]);
+  return run;
+}
+
+class Lockstep implements Outcome {
+  readonly exchanges: Exchange[] = [];
+  readonly accepted: { entry: Accepted; scene: Scene }[] = [];
+  readonly failures: Scene[] = [];
+  stepCount = 0;
+  hasEnded = false;
+  private readonly peers: readonly [Peer, Peer];
+  private readonly rules: Rules;
+  private waiting: Pending[] = [];
+  private restartIndex = -1;
+
+  constructor(peers: readonly [Peer, Peer], rules: Rules) {
+    this.peers = peers;
+    this.rules = rules;
+  }
+
+  async take(step: Step): Promise<void> {
+    const index = this.stepCount++;
+    if (step.api === 'Restart') {
+      this.waiting = [];
+      this.restartIndex = index;
+      for (const peer of this.peers) peer.disconnect();
+      return this.rules.restart();
+    }
+    const [kafka, odradek] = this.peers;
+    const pending = {
+      step,
+      index,
+      calls: await Promise.all([kafka.send(step, index), odradek.send(step, index)]),
+    };
+    if (mayWait(step)) this.waiting.push(pending);
+    else await this.finish(pending);
+    if (this.waiting.length > 0 && !isRead(step)) await this.finishWoken();
+  }
+
+  /** Finishes each waiting request to which a peer has responded. The other peer must then respond too. */
+  private async finishWoken(): Promise<void> {
+    const unanswered = () =>
+      this.waiting.flatMap(({ calls }) => calls).filter((call) => !call.hasArrived);
+    await arrival(unanswered(), WAITING_PAUSE_MS);
+    if (unanswered().length > 0) await Promise.all(this.peers.map((peer) => peer.catchUp()));
+    while (!this.hasEnded) {
+      const woken = this.waiting.find(({ calls }) => calls.some((call) => call.hasArrived));
+      if (woken === undefined) return;
+      this.waiting = this.waiting.filter((other) => other !== woken);
+      await this.finish(woken);
+    }
+  }
+
+  private async finish({ step, index, calls }: Pending): Promise<void> {
+    await arrival(calls, RESPONSE_TIMEOUT_MS);
+    const [kafka, odradek] = await Promise.all([calls[0].finish(), calls[1].finish()]);
+    const exchange = { step, index, waitsFor: this.stepCount - 1 - index, kafka, odradek };
+    const { setup, accepted } = this.rules;
+    for (const difference of compareResponses(exchange)) {
+      const scene = {
+        setup,
+        exchange,
+        difference,
+        history: [...this.exchanges],
+        restartIndex: this.restartIndex,
+      };
+      const entry = accepted.find((it) => accepts(it, scene));
+      if (entry === undefined) this.failures.push(scene);
+      else this.accepted.push({ entry, scene });
+      this.hasEnded ||= entry === undefined || entry.endsSequence === true;
+    }
+    this.exchanges.push(exchange);
+  }
+}
+
+/** Resolves when all responses have arrived, or the time has passed. */
+async function arrival(calls: readonly Call[], timeMs: number): Promise<void> {
+  const timer = new AbortController();
+  const timeout = sleep(timeMs, undefined, { signal: timer.signal }).catch(() => {});
+  await Promise.race([Promise.all(calls.map(({ arrived }) => arrived)), timeout]);
+  timer.abort();
+}

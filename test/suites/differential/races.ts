@@ -1,0 +1,41 @@
+/**
+ * Tells a difference from a race of Apache Kafka. Kafka's random ids decide, for example, the next leader of a classic group,
+ * and which member gets which partition. No application can rely on such a result.
+ */
+import type { Scene } from './accepted/entry.ts';
+import type { Arena } from './arena.ts';
+import { compareResponses } from './compare.ts';
+import type { Outcome } from './lockstep.ts';
+import type { Step } from './step.ts';
+
+/** The sizes of the groups of repetitions. Two equally likely results then both occur, except once in 65,000 searches. */
+const WAVES = [1, 3, 12];
+
+/**
+ * Repeats a sequence, and returns the differences in whose field Kafka has given one result every time. That Odradek agrees
+ * in a repetition excuses nothing, because its own result must not vary where Kafka's does not.
+ */
+export async function withoutRaces(
+  arena: Arena,
+  steps: readonly Step[],
+  first: Outcome,
+): Promise<readonly Scene[]> {
+  let remaining = first.failures;
+  for (const length of WAVES) {
+    if (remaining.length === 0) break;
+    const outcomes = await Promise.all(
+      Array.from({ length }, () => arena.run(steps.slice(0, first.stepCount))),
+    );
+    remaining = remaining.filter(
+      (scene) => !outcomes.some((outcome) => kafkaVaries(scene, outcome)),
+    );
+  }
+  return remaining;
+}
+
+function kafkaVaries({ exchange, difference }: Scene, { exchanges }: Outcome): boolean {
+  const again = exchanges.find(({ index }) => index === exchange.index);
+  if (again === undefined) return false;
+  const changes = compareResponses({ kafka: exchange.kafka, odradek: again.kafka });
+  return changes.some(({ path }) => path === difference.path);
+}
