@@ -87,6 +87,13 @@ function acknowledge(s: Script): void {
   s.add('ShareAcknowledge', request, { actor: m });
 }
 
+/** Kafka never responds to DescribeShareGroupOffsets for a partition that an existing topic lacks. */
+function existingPartitions(s: Script) {
+  const topicName = s.topic();
+  const hasTwo = /^~[ab]$/.test(topicName) && !s.steps.some(({ api }) => api === 'DeleteTopics');
+  return { topicName, partitions: s.some(() => (hasTwo ? s.pick(0, 0, 0, 1) : 0)) };
+}
+
 export const SHARE_OPERATIONS: Record<string, Operation> = {
   JoinShareGroup: (s) => joinShareGroup(s, s.pick('S0', 'S1')),
   ShareGroupHeartbeat: (s) => {
@@ -112,7 +119,7 @@ export const SHARE_OPERATIONS: Record<string, Operation> = {
       includeAuthorizedOperations: s.chance(0.3),
     }),
   DescribeShareGroupOffsets: (s) => {
-    const topics = () => s.some(() => ({ topicName: s.topic(), partitions: s.partitions() }));
+    const topics = () => s.some(() => existingPartitions(s));
     s.add('DescribeShareGroupOffsets', {
       groups: s.some(() => ({ groupId: shareGroup(s), topics: s.chance(0.4) ? null : topics() })),
     });
