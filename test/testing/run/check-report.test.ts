@@ -204,16 +204,25 @@ describe('a check without a finding', () => {
       expect(placesOf(json, words), words).toBeUndefined();
   });
 
-  it.each<[string, Result]>([
-    ['the command failed (exit code 1)', { exitStatus: 1 }],
-    ['the consumer stopped', { readers: [{ ...BILLING, isCaughtUp: false }] }],
-  ])('does not call a point passed at which %s', async (doubt, result) => {
+  const STOPPED = { readers: [{ ...BILLING, isCaughtUp: false }] };
+  const NO_LOSS =
+    /runs; at 1 point, a refused write left its input uncommitted, which loses no record$/;
+
+  it.each<[string, Result, RegExp]>([
+    [
+      'the command failed (exit code 1)',
+      { exitStatus: 1 },
+      /runs, but the tests failed under a write that keeps failing$/,
+    ],
+    ['the command failed (exit code 1)', { exitStatus: 1, ...STOPPED }, NO_LOSS],
+    ['the consumer stopped', STOPPED, NO_LOSS],
+  ])('does not call a point passed at which %s, with %j', async (doubt, result, ending) => {
     const { status, lines, junit } = await check((it) => it.type === 'refuse' && result);
     expect(status).toBe(0);
     expect(lines.find((it) => it.includes('a write that keeps failing'))).toContain(
       `no finding, but ${doubt}`,
     );
-    expect(lines.at(-1)).toContain('but the tests failed or the consumer stopped at');
+    expect(lines.at(-1)).toMatch(ending);
     expect(junit).toContain(`the writes to bills"><skipped message="no finding, but ${doubt}`);
   });
 
@@ -271,9 +280,27 @@ describe('a check without a finding', () => {
 
   it('says in its last line that the tests failed at a point which is not covered', async () => {
     const { lines } = await check(failsAt('join'));
-    expect(lines.at(-1)).toMatch(
-      /no bug found.*but the tests failed or the consumer stopped at 1 point$/,
+    expect(lines.at(-1)).toMatch(/no bug found.*but the tests failed under a second member$/);
+  });
+
+  it('names the places of a run with several points', async () => {
+    expect((await check(never)).text).toContain(
+      '] slow acknowledgements, for the writes to orders and the writes to bills: passed',
     );
+  });
+
+  it("notes a duplicate of the application, but not one of a test's input", async () => {
+    const twice = { kind: 'storedTwice', severity: 'risk', sentence: 'a second copy' };
+    const input = { ...twice, topic: 'orders', clientId: 'test' };
+    const output = { ...twice, topic: 'bills', clientId: 'shop' };
+    const quiet = await check(() => ({ risks: [input] }));
+    expect(quiet.text).not.toContain('storedTwice');
+    expect(quiet.annotations).toEqual([]);
+    expect((await check(() => ({ risks: [output] }))).text).toContain('NOTE storedTwice');
+    const { json } = await check(() => ({ risks: [input] }), {}, JSON_ONLY);
+    expect(json).toMatchObject({ risks: [input] });
+    const asked = await check(() => ({ risks: [input] }), {}, { failOn: ['storedTwice'] });
+    expect(asked).toMatchObject({ status: 1, text: expect.stringContaining('RISK storedTwice') });
   });
 
   it('annotates a note as a notice', async () => {

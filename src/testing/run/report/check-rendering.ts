@@ -1,6 +1,6 @@
 /** Lays out the report of a check as text, as test cases and as annotations. */
 
-import { formatCount } from '../../../broker/core/why/formatting.ts';
+import { formatCount, formatList } from '../../../broker/core/why/formatting.ts';
 import type { CheckVerdict } from '../../verdict/judge/table.ts';
 import type { Trial } from '../../verdict/judge/trial.ts';
 import { findingLines } from './audit-text.ts';
@@ -92,11 +92,15 @@ function verdictText({ verdict, promise }: CheckReport): string {
   }[verdict];
 }
 
+/** A correct consumer may stop at a refused write, and its tests then fail. Only the other failures qualify the verdict. */
 function doubtsText({ verdict, results }: CheckReport): string {
-  const { length } = results.filter(isInDoubt);
-  return (verdict === 'noBugFound' || verdict === 'incomplete') && length > 0
-    ? `, but the tests failed or the consumer stopped at ${formatCount(length, 'point')}`
-    : '';
+  if (verdict !== 'noBugFound' && verdict !== 'incomplete') return '';
+  const doubtful = results.filter(isInDoubt);
+  const failed = doubtful.filter(({ doubt }) => !doubt!.hasLeftInput);
+  const faults = formatList([...new Set(failed.map(({ point }) => point.title))]);
+  const stoppedCount = doubtful.length - failed.length;
+  const stopped = `at ${formatCount(stoppedCount, 'point')}, a refused write left its input uncommitted, which loses no record`;
+  return `${failed.length > 0 ? `, but the tests failed under ${faults}` : ''}${stoppedCount > 0 ? `; ${stopped}` : ''}`;
 }
 
 function explanationLines(report: CheckReport): string[] {

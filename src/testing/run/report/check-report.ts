@@ -7,6 +7,7 @@ import { yesIf } from '../../verdict/judge/facts.ts';
 import { type CheckVerdict, judge } from '../../verdict/judge/table.ts';
 import type { Trial } from '../../verdict/judge/trial.ts';
 import type { Baseline } from '../../verdict/model/baseline.ts';
+import { shapeOf } from '../../verdict/model/name-matcher.ts';
 import { isCarelessFeeder, roleOfReader } from '../../verdict/model/roles.ts';
 import { type Scene, topicOf } from '../../verdict/model/traffic.ts';
 import type { PointState } from '../../verdict/search/point-queue.ts';
@@ -81,7 +82,7 @@ export function publishCheck(
     coverage: `covered ${coverageText(states)} in ${formatCount(trials.length, 'run')}${ending}`,
     durationMs: trials.reduce((sum, it) => sum + it.durationMs, 0),
     shortfall: isComplete ? shortfallText(untriedKinds, check.budgetMs) : null,
-    findings: [...found.losses, ...found.risks],
+    findings: shownFindings([...found.losses, ...found.risks], result),
     // The list of what was never tried names the observers, and the points for which the budget had no time.
     gaps: gaps(sceneGaps, null),
     results,
@@ -110,6 +111,24 @@ export function publishCheck(
     settings.audit,
     settings.printer,
   );
+}
+
+/** A duplicate in the input is shown only if the check has failed, because it may then be the cause. */
+function shownFindings(all: readonly RunFinding[], { red, baseline }: CheckResult): RunFinding[] {
+  return all.filter((it) => red !== null || !isDuplicateOfInput(baseline, it));
+}
+
+/** The check loses the acknowledgements of a test's own producer on purpose, to give the application a record twice. */
+function isDuplicateOfInput(baseline: Baseline, { kind, topic, clientId }: RunFinding): boolean {
+  if (kind !== 'storedTwice') return false;
+  const name = `${topic} ${clientId}`;
+  const rolesOf = (matches: (other: string) => boolean): string[] =>
+    baseline.scenes.flatMap(({ writers }, broker) =>
+      writers.filter((it) => matches(it.name)).map((it) => baseline.roleOf(broker, it).name),
+    );
+  const exact = rolesOf((it) => it === name);
+  const roles = exact.length > 0 ? exact : rolesOf((it) => shapeOf(it) === shapeOf(name));
+  return roles.length > 0 && roles.every((it) => it === 'feeder');
 }
 
 function listed(state: PointState): ListedPoint {

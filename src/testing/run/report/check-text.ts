@@ -1,7 +1,7 @@
 /** Puts the reasons of the verdict table, and the progress of a check, into words. */
 
 import { assert } from '../../../base/assert.ts';
-import { formatCount } from '../../../broker/core/why/formatting.ts';
+import { formatCount, formatList } from '../../../broker/core/why/formatting.ts';
 import { type Fault, type Timing, timingOf } from '../../verdict/faults/fault.ts';
 import type { Reason } from '../../verdict/judge/table.ts';
 import type { Trial } from '../../verdict/judge/trial.ts';
@@ -109,8 +109,8 @@ export function progressLine(
   progress: Progress,
   next: Fault | undefined,
 ): string {
-  const { title, place } = points[0]!;
-  const places = points.length === 1 ? place : formatCount(points.length, 'point');
+  const { title } = points[0]!;
+  const places = formatList([...new Set(points.map(({ place }) => place))]);
   const doubt = states.find((it) => it.outcome === 'doubtful' && points.includes(it.point))?.doubt;
   const parts = [progressText(progress, points.length, doubt)];
   if (next !== undefined && progress.type !== 'split' && progress.type !== 'failed') {

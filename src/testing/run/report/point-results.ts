@@ -20,6 +20,8 @@ export type SettledAttempt = Attempt & { readonly trial: Trial; readonly progres
 /** What has gone wrong at a point, without a finding. With `consumerStopped`, the tests have not noticed. */
 export type Doubt = {
   readonly type: 'commandFailed' | 'consumerStopped';
+  /** Whether a write was refused and its input has stayed uncommitted, so that a restarted consumer gets it again. */
+  readonly hasLeftInput: boolean;
   readonly form: Fault;
   readonly trial: Trial;
 };
@@ -91,9 +93,10 @@ function doubtAt(
 ): Doubt | null {
   // A test fails anyway if its own consumer is paused.
   if (faultAt(point, trial) === undefined || ('paused' in form && form.paused)) return null;
-  if (hasCommandFailed(trial)) return { type: 'commandFailed', form, trial };
   const hasStopped = point.kind === 'failWrite' && hasLeftInput(point, trial, scenes);
-  return hasStopped ? { type: 'consumerStopped', form, trial } : null;
+  const facts = { hasLeftInput: hasStopped, form, trial };
+  if (hasCommandFailed(trial)) return { type: 'commandFailed', ...facts };
+  return hasStopped ? { type: 'consumerStopped', ...facts } : null;
 }
 
 /** Returns whether a writer's input, which its group commits in the run without faults, has stayed uncommitted. */
