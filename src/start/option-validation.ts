@@ -2,6 +2,7 @@
  * Validates the options of `startBroker` and `startCluster`. A misspelled option would otherwise silently get its
  * default.
  */
+import { nearestWord } from '../base/text/nearest-word.ts';
 
 /**
  * Maps every option of a function to its `typeof` result, or to its allowed values. The compiler ensures that none is
@@ -32,8 +33,12 @@ export function checkOptions<Options extends object>(
   }
   for (const [name, value] of Object.entries(options)) {
     if (!Object.hasOwn(types, name)) {
-      const known = Object.keys(types).join(', ');
-      throw new TypeError(`${functionName} has no option ${name}: valid options are ${known}`);
+      const known = Object.keys(types);
+      const meant = nearestWord(name, known);
+      const guess = meant === null ? '' : `. Did you mean ${meant}?`;
+      throw new TypeError(
+        `${functionName} has no option ${name}: valid options are ${known.join(', ')}${guess}`,
+      );
     }
     const type = types[name as keyof Options];
     if (type === 'any') continue;

@@ -216,6 +216,25 @@ describe('options', () => {
     await expect(startTestBroker({ topics: { a: { config } } })).rejects.toThrow('retention.ms');
   });
 
+  it('an unknown option gets a suggestion only if a valid one is similar', async () => {
+    await expect(startTestBroker({ timeoutMS: 1 } as object)).rejects.toThrow(
+      /\. Did you mean timeoutMs\?$/,
+    );
+    await expect(startTestBroker({ timeout: 1 } as object)).rejects.toThrow('mean timeoutMs?');
+    await expect(startTestBroker({ colour: 1 } as object)).rejects.toThrow(/^[^?]*$/);
+  });
+
+  it('topics may be a list of names', async () => {
+    await using broker = await startTestBroker({ topics: ['orders', 'bills'] });
+    expect(await broker.records('orders')).toEqual([]);
+    expect(await broker.records('bills')).toEqual([]);
+    for (const topics of ['orders', [{ name: 'orders' }], null]) {
+      await expect(startTestBroker({ topics } as object)).rejects.toThrow(
+        'startTestBroker: topics must be an object, such as { orders: { partitions: 3 } }, or an array of names',
+      );
+    }
+  });
+
   it('unknown or invalid options of topics are reported', async () => {
     for (const [topic, message] of [
       [

@@ -176,7 +176,10 @@ function onlyFile(path: string, previous: string | undefined): string {
 
 function collectTopic(text: string, previous: InitialTopics | undefined): InitialTopics {
   const [name = '', partitions, ...rest] = text.split(':');
-  if (rest.length > 0) throw new InvalidArgumentError('It must be NAME or NAME:PARTITIONS.');
+  if (rest.length > 0 || name.includes('=')) {
+    const guess = /^[\w.-]+=\d+$/.test(text) ? ` Did you mean ${text.replace('=', ':')}?` : '';
+    throw new InvalidArgumentError(`It must be NAME or NAME:PARTITIONS.${guess}`);
+  }
   return {
     ...previous,
     [name]: partitions === undefined ? {} : { partitions: PARTITIONS(partitions) },

@@ -6,7 +6,8 @@ import { clientSettings, findCredentials } from '../../start/security/client-set
 import { hasCode } from '../api/api-error.ts';
 import type { BodyOf } from '../api/routes.ts';
 import { WAIT_MS_MAX } from '../http/waits.ts';
-import type { TestTopic, TopicValues } from '../topics/topic-types.ts';
+import type { TopicValues } from '../topics/topic-types.ts';
+import { topicsByName } from '../topics/topics-option.ts';
 import { checkTimeout, WAIT_TIMEOUT_MS } from '../wait.ts';
 import { BrokerApi } from './broker-api.ts';
 import { type Creation, requestBroker } from './host-requests.ts';
@@ -40,10 +41,11 @@ export async function startHostedBroker<Values extends TopicValues = TopicValues
   options: HostedBrokerOptions<Values> = {},
 ): Promise<HostedBroker<Values>> {
   checkOptions('startHostedBroker', options, OPTION_TYPES);
-  const { topics = {}, timeoutMs = WAIT_TIMEOUT_MS } = options;
+  const { timeoutMs = WAIT_TIMEOUT_MS } = options;
+  const topics = topicsByName('startHostedBroker', options.topics);
   checkTimeout(timeoutMs);
   if (timeoutMs > WAIT_MS_MAX) throw new RangeError(`timeoutMs must be at most ${WAIT_MS_MAX}`);
-  const args = argumentsOf(options);
+  const args = argumentsOf(options, topics);
   const connect = connectJson(options.connect);
   const { log, remove, startConnect, ...created } = await startFrom(options.from, (from) =>
     createInAnyHost([...args, ...from]),
@@ -59,7 +61,7 @@ export async function startHostedBroker<Values extends TopicValues = TopicValues
     return stopping;
   };
   try {
-    for (const [name, topic] of Object.entries<TestTopic>(topics)) {
+    for (const [name, topic] of Object.entries(topics)) {
       if (topicArgument(name, topic) === null) await createTopic(api, name, topic);
     }
     // A connector would create a missing topic with the default settings, so Connect starts last.

@@ -5,7 +5,7 @@ import type { TestTopic } from '../topics/topic-types.ts';
 import type { HostedBrokerOptions } from './hosted-types.ts';
 
 export const OPTION_TYPES: OptionTypes<HostedBrokerOptions> = {
-  topics: 'object',
+  topics: 'any',
   brokers: 'number',
   config: 'object',
   strict: 'boolean',
@@ -23,8 +23,11 @@ export const OPTION_TYPES: OptionTypes<HostedBrokerOptions> = {
 };
 
 /** Returns the arguments for all options but `from` and `connect`. */
-export function argumentsOf(options: HostedBrokerOptions): string[] {
-  const { topics = {}, config = {}, brokers, strict, kafkaVersion, users, ports } = options;
+export function argumentsOf(
+  options: HostedBrokerOptions,
+  topics: Readonly<Record<string, TestTopic>>,
+): string[] {
+  const { config = {}, brokers, strict, kafkaVersion, users, ports } = options;
   const overrides = Object.entries(config).map(([key, value]) => {
     if (['string', 'number', 'boolean'].includes(typeof value)) return `--override=${key}=${value}`;
     throw new TypeError(`${key} must be a string, a number or a boolean`);
@@ -50,7 +53,7 @@ export function argumentsOf(options: HostedBrokerOptions): string[] {
 export function topicArgument(name: string, topic: TestTopic): string | null {
   const isPlain =
     isObject(topic as unknown) && Object.keys(topic).every((it) => it === 'partitions');
-  if (!isPlain || name.includes(':')) return null;
+  if (!isPlain || /[:=]/.test(name)) return null;
   return topic.partitions === undefined ? `--topic=${name}` : `--topic=${name}:${topic.partitions}`;
 }
 
@@ -68,7 +71,7 @@ function userArguments(users: Readonly<Record<string, string>>): string[] {
   if (Object.keys(users).length === 0) throw new TypeError('users: at least one user is required');
   return Object.entries(users).map(([name, password]) => {
     // Neither the argument nor HTTP Basic authentication can carry such a name.
-    if (name.includes(':')) throw new TypeError(`users: the name ${name} must not contain a colon`);
+    if (/[:=]/.test(name)) throw new TypeError(`users: the name ${name} must not contain a colon`);
     if (typeof password !== 'string')
       throw new TypeError(`users: the password of ${name} must be a string`);
     return `--user=${name}:${password}`;

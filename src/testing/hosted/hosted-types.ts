@@ -13,8 +13,8 @@ import type { WaitOptions } from '../wait.ts';
 
 /** The options of a hosted broker. */
 export type HostedBrokerOptions<Values extends TopicValues = TopicValues> = {
-  /** Topics to create, and their initial records. Default: none. */
-  readonly topics?: TestTopics<Values>;
+  /** Topics to create, with their initial records, or just their names. Default: none. */
+  readonly topics?: TestTopics<Values> | readonly string[];
   /** Starts a cluster of this many brokers. Default: a single broker. */
   readonly brokers?: number;
   /** Broker configs, such as `{ 'num.partitions': 3 }`. Default: none. */

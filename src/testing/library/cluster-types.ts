@@ -15,8 +15,8 @@ export type TestClusterOptions<Values extends TopicValues = TopicValues> = Start
    * directory is copied into memory and not modified. Cannot be combined with `dataDir`. Default: an empty cluster.
    */
   readonly from?: Snapshot | string;
-  /** Topics to create, and their initial records. They exist when the cluster is returned. Default: none. */
-  readonly topics?: TestTopics<Values>;
+  /** Topics to create, with their initial records, or just names. They exist when the cluster is returned. Default: none. */
+  readonly topics?: TestTopics<Values> | readonly string[];
   /** The default timeout in ms of every method that waits. Default: 4000. */
   readonly timeoutMs?: number;
 };

@@ -30,6 +30,7 @@ import { reportText } from '../faults/failure-report.ts';
 import { checkName, topicAccess } from '../topics/topic-access.ts';
 import { seed, type TopicContext, TopicState } from '../topics/topic-helpers.ts';
 import type { TestSchema, TestTopics, TopicAccess, TopicValues } from '../topics/topic-types.ts';
+import { topicsByName } from '../topics/topics-option.ts';
 import type { AuditFinding, AuditOptions, AuditReport } from '../verdict/findings/report-types.ts';
 import { checkTimeout, WAIT_TIMEOUT_MS } from '../wait.ts';
 import { launchTestBroker } from './launch-test-broker.ts';
@@ -61,8 +62,8 @@ type SchemaUse = Pick<TestSchema, 'message' | 'view'> | undefined;
 
 /** The options of `sharedBroker`: those of `startBroker`, and the following. `port` and `adminPort` default to 0. */
 export type SharedBrokerOptions = StartBrokerOptions & {
-  /** Topics that all tests share, and their initial records. Their names have no suffix. Default: none. */
-  readonly topics?: TestTopics<TopicValues>;
+  /** Topics that all tests share, with their initial records, or just their names. They get no suffix. Default: none. */
+  readonly topics?: TestTopics<TopicValues> | readonly string[];
   /** The path of a saved snapshot to start from. Cannot be combined with `dataDir`. Default: an empty broker. */
   readonly from?: string;
 };
@@ -70,9 +71,10 @@ export type SharedBrokerOptions = StartBrokerOptions & {
 /** The options of `ownTopics`. */
 export type OwnTopicsOptions<Values extends TopicValues = TopicValues> = {
   /**
-   * Topics to create before each test, and their initial records. The real name of `orders` is `kafka.name('orders')`.
+   * Topics to create before each test, with their initial records, or just their names. The real name of `orders` is
+   * `kafka.name('orders')`.
    */
-  readonly topics?: TestTopics<Values>;
+  readonly topics?: TestTopics<Values> | readonly string[];
   /** The default timeout in ms of every method that waits. Default: 4000. */
   readonly timeoutMs?: number;
 };
@@ -110,17 +112,18 @@ type OpenedKafka = SharedKafka & {
 
 const SHARED_OPTION_TYPES: OptionTypes<SharedBrokerOptions> = {
   ...BROKER_OPTION_TYPES,
-  topics: 'object',
+  topics: 'any',
   from: 'string',
 };
-const OWN_OPTION_TYPES: OptionTypes<OwnTopicsOptions> = { topics: 'object', timeoutMs: 'number' };
+const OWN_OPTION_TYPES: OptionTypes<OwnTopicsOptions> = { topics: 'any', timeoutMs: 'number' };
 
 export async function startSharedBroker(
   options: SharedBrokerOptions,
 ): Promise<Broker & { readonly address: SharedAddress }> {
   checkOptions('sharedBroker', options, SHARED_OPTION_TYPES);
+  const topics = topicsByName('sharedBroker', options.topics);
   const { serveApi } = await import('../http/serve-api.ts');
-  const { broker, context } = await launchTestBroker(options, { serveApi });
+  const { broker, context } = await launchTestBroker({ ...options, topics }, { serveApi });
   const { bootstrapServers, adminUrl, schemaRegistryUrl, restUrl, connectUrl, tls } = broker;
   const schemas = Array.from(context.state.withSchema, ([name, { key, value }]) => [
     name,
@@ -163,7 +166,8 @@ export async function openShared(
   options: OwnTopicsOptions,
 ): Promise<OpenedKafka> {
   checkOptions('ownTopics', options, OWN_OPTION_TYPES);
-  const { topics = {}, timeoutMs = WAIT_TIMEOUT_MS } = options;
+  const { timeoutMs = WAIT_TIMEOUT_MS } = options;
+  const topics = topicsByName('ownTopics', options.topics);
   checkTimeout(timeoutMs);
   const ending = `-${randomUUID().slice(0, 8)}`;
   const name = (base: string): string => {

@@ -9,14 +9,15 @@ import type { Faults, RequestFilter, SentRequest } from '../faults/types.ts';
 import type { Snapshot } from '../snapshot-type.ts';
 import type { TestTime } from '../time/time-types.ts';
 import type { TestTopics, TopicAccess, TopicValues } from '../topics/topic-types.ts';
+import { topicsByName } from '../topics/topics-option.ts';
 import { checkTimeout, WAIT_TIMEOUT_MS } from '../wait.ts';
 import { launchTestBroker } from './launch-test-broker.ts';
 import { TEST_OPTION_TYPES, testHelpers } from './test-helpers.ts';
 
 /** The options of `startTestBroker`: all those of `startBroker`, and the following. */
 export type TestBrokerOptions<Values extends TopicValues = TopicValues> = StartBrokerOptions & {
-  /** Topics to create, and their initial records. They exist when the broker is returned. Default: none. */
-  readonly topics?: TestTopics<Values>;
+  /** Topics to create, with their initial records, or just names. They exist when the broker is returned. Default: none. */
+  readonly topics?: TestTopics<Values> | readonly string[];
   /**
    * The initial state: a snapshot, or the path of a saved snapshot or of a stopped broker's data directory. The
    * directory is copied into memory and not modified. Cannot be combined with `dataDir`. Default: an empty broker.
@@ -122,7 +123,8 @@ export async function startTestBroker<Values extends TopicValues = TopicValues>(
   checkOptions('startTestBroker', options, OPTION_TYPES);
   const { timeoutMs = WAIT_TIMEOUT_MS } = options;
   checkTimeout(timeoutMs);
-  const { broker, target, context } = await launchTestBroker(options, { timeoutMs });
+  const topics = topicsByName('startTestBroker', options.topics);
+  const { broker, target, context } = await launchTestBroker({ ...options, topics }, { timeoutMs });
   return {
     ...broker,
     ...testHelpers<Values>(target, context, timeoutMs),

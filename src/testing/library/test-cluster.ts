@@ -1,4 +1,5 @@
 /** `startTestCluster`: a cluster like that of `startCluster`, with helpers that control and inspect it. */
+
 import type { StartClusterOptions } from '../../start/library/cluster-options.ts';
 import { openCluster } from '../../start/library/handles.ts';
 import { CLUSTER_OPTION_TYPES, clusterSpec } from '../../start/library/library-spec.ts';
@@ -7,6 +8,7 @@ import { type ClusterSnapshot, findClusterSnapshot } from '../cluster/cluster-sn
 import { prepareControlledCluster } from '../cluster/controlled-cluster.ts';
 import { seed, type TopicContext } from '../topics/topic-helpers.ts';
 import type { TopicValues } from '../topics/topic-types.ts';
+import { topicsByName } from '../topics/topics-option.ts';
 import { checkTimeout, WAIT_TIMEOUT_MS } from '../wait.ts';
 import type { TestCluster, TestClusterOptions } from './cluster-types.ts';
 import { TEST_OPTION_TYPES, testHelpers, topicContext } from './test-helpers.ts';
@@ -35,7 +37,8 @@ export async function startTestCluster<Values extends TopicValues = TopicValues>
   options: TestClusterOptions<Values> = {},
 ): Promise<TestCluster<Values>> {
   checkOptions('startTestCluster', options, OPTION_TYPES);
-  const { topics = {}, timeoutMs = WAIT_TIMEOUT_MS } = options;
+  const { timeoutMs = WAIT_TIMEOUT_MS } = options;
+  const topics = topicsByName('startTestCluster', options.topics);
   checkTimeout(timeoutMs);
   const from = options.from === undefined ? undefined : await findClusterSnapshot(options.from);
   let context: TopicContext | undefined;

@@ -13,7 +13,7 @@ import { type TopicContext, TopicState } from '../topics/topic-helpers.ts';
 import type { TopicAccess, TopicValues } from '../topics/topic-types.ts';
 
 /** The options that the test library adds to those of `startBroker` and `startCluster`. */
-export const TEST_OPTION_TYPES = { topics: 'object', from: 'any', timeoutMs: 'number' } as const;
+export const TEST_OPTION_TYPES = { topics: 'any', from: 'any', timeoutMs: 'number' } as const;
 
 type TestHelpers<Values extends TopicValues> = AuditAccess &
   TopicAccess<Values> &

@@ -51,6 +51,8 @@ describe('rejects invalid arguments with the reason', () => {
     ['start --config /no/such/file', 'cannot read /no/such/file'],
     ['start --override num.partitions=0', 'Value must be at least 1'],
     ['start --topics /no/a --topics /no/b', 'Only one file is read: merge it with /no/a'],
+    ['start --topic orders=3', 'It must be NAME or NAME:PARTITIONS. Did you mean orders:3?'],
+    ['start --topic orders=many', 'It must be NAME or NAME:PARTITIONS.'],
     ['topics create', "missing required argument 'names'"],
     ['topics create a -p 0', 'It must be a whole number, at least 1.'],
     ['topics lst', 'Did you mean list?'],
