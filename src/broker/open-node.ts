@@ -8,7 +8,6 @@ import type { BrokerLogger } from '../base/logger.ts';
 import type { Prng } from '../base/prng.ts';
 import { ZERO_UUID } from '../base/uuid.ts';
 import { DEFAULT_PORT, type Listener } from '../protocol/config/endpoints.ts';
-import type { KafkaRelease } from '../protocol/kafka-release.ts';
 import { memoryLimits } from './connections/memory-limits.ts';
 import type { KafkaConfig } from './core/config/kafka-config.ts';
 import { latestMetadataVersion } from './core/metadata/features.ts';
@@ -29,7 +28,6 @@ import { metadataLogConfig, openMetadataLog } from './quorum/metadata-log.ts';
 import type { QuorumOptions } from './quorum/quorum-host.ts';
 import { checkMetadata, findUnsupported, type MetadataCheck } from './storage/metadata-check.ts';
 import { recoverMetadata } from './storage/metadata-repair.ts';
-import type { MetadataSupport } from './storage/metadata-support.ts';
 import {
   describeRemovedLogs,
   findRemovedLogs,
@@ -40,6 +38,7 @@ import {
   allLogDirs,
   checkMetaProperties,
   METADATA_PARTITION_DIRECTORY,
+  NewerDataError,
   newVoter,
   openStorage,
   type Storage,
@@ -136,23 +135,18 @@ export function openNode(
 function checkSupportedMetadata(disk: Disk, config: KafkaConfig): MetadataCheck | null {
   const { metadataLogDir, isController, kafkaRelease } = config;
   const check = checkMetadata(disk, metadataLogDir, false);
-  const refusal = findUnsupported(disk, metadataLogDir, check, isController, (support) =>
-    refusalOf(support, kafkaRelease),
-  );
-  if (refusal !== null) throw new StorageError(refusal);
-  return check;
-}
-
-function refusalOf(support: MetadataSupport, release: KafkaRelease | null): string | null {
-  if (support.problem !== null) {
-    return `${support.problem}. No data was changed: run the release that wrote it, or a newer Odradek.`;
+  const unsupported = findUnsupported(disk, metadataLogDir, check, isController);
+  if (unsupported !== null) {
+    throw new StorageError(
+      `${unsupported}. No data was changed: run the release that wrote it, or a newer Odradek.`,
+    );
   }
-  const tooNew = release === null ? null : support.problemFor(release);
-  if (tooNew === null) return null;
-  return (
-    `${tooNew}. No data was changed: use --memory or a new data directory, ` +
-    'or start without --kafka-version (odradek.kafka.version).'
+  if (kafkaRelease === null) return check;
+  const tooNew = findUnsupported(disk, metadataLogDir, check, isController, (support) =>
+    support.problemFor(kafkaRelease),
   );
+  if (tooNew !== null) throw new NewerDataError(`${tooNew}. No data was changed`);
+  return check;
 }
 
 /** Lets a standalone node continue without metadata that a user has removed. Returns whether it has changed a file. */

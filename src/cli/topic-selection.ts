@@ -1,7 +1,9 @@
 /** Selects topics by name or by regular expression. */
+
 import { JavaRegex } from '../base/text/java-regex/java-regex.ts';
 import { UserError } from '../base/user-error.ts';
 import type { Client } from '../client/client.ts';
+import { MissingTopicError } from '../client/kafka-error.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 
 /** Matches a valid topic name. An argument with any other character is treated as a regular expression. */
@@ -45,6 +47,5 @@ export async function selectTopics(client: Client, selection: TopicSelection): P
 
 /** Throws if a response says that the topic is unknown, in the words for which `withClient` suggests a similar name. */
 export function checkTopicExists(name: string, errorCode: number): void {
-  if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
-    throw new UserError(`topic ${name} does not exist`);
+  if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) throw new MissingTopicError(name);
 }

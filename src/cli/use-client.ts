@@ -1,7 +1,10 @@
 /** Provides a client for the cluster that the options name, for the duration of a command. */
+
+import { findCause } from '../base/error-message.ts';
 import { UserError } from '../base/user-error.ts';
 import { Admin } from '../client/admin/admin.ts';
 import { Client, EndpointType } from '../client/client.ts';
+import { PropertyError } from '../client/kafka-error.ts';
 import { configErrorMessage } from '../platform/config/config-sources.ts';
 import { type ConnectionOptions, clientOptions } from './client-options.ts';
 import { addNameSuggestion } from './name-suggestions.ts';
@@ -41,13 +44,10 @@ export function useSuggestingAdmin(
   return useSuggestingClient(options, (client) => work(new Admin(client)));
 }
 
-/**
- * Adds the file and line to an error about a connection property. Such an error starts with the property's key, and
- * occurs only when the first connection is opened.
- */
+/** Adds the file and line to an error about a connection property, which occurs only when a connection is opened. */
 function withConfigLocation(error: unknown, configFile: string | undefined): unknown {
   if (!(error instanceof UserError) || configFile === undefined) return error;
-  const key = /^((?:security|sasl|ssl)\.[a-z.]+): /.exec(error.message)?.[1];
+  const key = findCause(error, PropertyError)?.key;
   return key === undefined
     ? error
     : new UserError(configErrorMessage(key, error.message, { configFile }));

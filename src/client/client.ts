@@ -22,7 +22,7 @@ import {
   checkResponse,
   KafkaError,
   LostBrokerError,
-  RefusedError,
+  MissingTopicError,
   responseError,
   UnavailableError,
   UnreachableError,
@@ -303,7 +303,7 @@ export class Client {
       errorCode = errorOf(topic);
       if (errorCode === ErrorCode.NONE) return sortedByPartition(topic);
       const isMissing = errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-      if (isMissing && !allowAutoTopicCreation) throw missingTopic(name);
+      if (isMissing && !allowAutoTopicCreation) throw new MissingTopicError(name);
       if (!isRetriable(errorCode)) break;
       await sleep(RETRY_BACKOFF_MS);
     }
@@ -499,11 +499,6 @@ async function newSecureConnections(
 ): Promise<SecureConnections> {
   const { SecureConnections } = await import('./secure-connections.ts');
   return new SecureConnections(properties, clientId);
-}
-
-function missingTopic(name: string): RefusedError {
-  const text = `topic ${name} does not exist`;
-  return new RefusedError(text, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
 }
 
 type ErrorOfTopic = (topic: MetadataResponseTopic) => number;

@@ -73,6 +73,34 @@ export class RefusedError extends KafkaError {
   }
 }
 
+export class MissingTopicError extends RefusedError {
+  readonly topic: string;
+
+  constructor(topic: string) {
+    super(`topic ${topic} does not exist`, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    this.topic = topic;
+  }
+}
+
+/** A connection property is invalid, or what it names cannot be used. */
+export class PropertyError extends KafkaError {
+  readonly key: string;
+
+  /** `message` must name the property. */
+  constructor(key: string, message: string, options?: KafkaErrorOptions) {
+    super(message, options);
+    this.key = key;
+  }
+}
+
+export function propertyError(
+  key: string,
+  why: string,
+  options?: KafkaErrorOptions,
+): PropertyError {
+  return new PropertyError(key, `${key}: ${why}`, options);
+}
+
 export function isMissingTopic(error: unknown): boolean {
   return error instanceof KafkaError && error.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
 }

@@ -19,7 +19,7 @@ import { GSSAPI, KERBEROS_MODULE, OAUTHBEARER } from '../protocol/sasl/login-mod
 import type { SaslCredentials } from '../protocol/sasl/sasl-client-authenticator.ts';
 import { readKerberosConfig } from '../protocol/sasl/sasl-work.ts';
 import { Connection, type Dial } from './connection.ts';
-import { KafkaError, LoginRefusedError } from './kafka-error.ts';
+import { KafkaError, LoginRefusedError, PropertyError, propertyError } from './kafka-error.ts';
 import { BearerLogin, reportUnusedLoginSettings } from './oauthbearer/bearer-login.ts';
 import { authenticateWithSasl } from './sasl-authentication.ts';
 
@@ -129,7 +129,7 @@ function protocolOf(properties: ReadonlyMap<string, string>): string {
   const text = properties.get('security.protocol')?.trim() ?? '';
   const protocol = text.toUpperCase() || 'PLAINTEXT';
   if (PROTOCOLS.includes(protocol)) return protocol;
-  throw new KafkaError(`security.protocol: ${text} is not one of ${PROTOCOLS.join(', ')}`);
+  throw propertyError('security.protocol', `${text} is not one of ${PROTOCOLS.join(', ')}`);
 }
 
 function dialOf(tls: ClientTls): Dial {
@@ -152,12 +152,12 @@ function readLogin(properties: ReadonlyMap<string, string>): Login {
   const chosen = properties.get('sasl.mechanism')?.trim();
   const known = [...MECHANISMS, OAUTHBEARER, GSSAPI];
   if (chosen !== undefined && !known.includes(chosen)) {
-    throw new KafkaError(`sasl.mechanism: ${chosen} is not one of ${known.join(', ')}`);
+    throw propertyError('sasl.mechanism', `${chosen} is not one of ${known.join(', ')}`);
   }
   const { name, options } = readLoginModule(properties, chosen);
   if (chosen === GSSAPI || (chosen === undefined && name === KERBEROS_MODULE)) {
     if (name !== KERBEROS_MODULE) {
-      throw new KafkaError(`sasl.jaas.config: GSSAPI requires ${KERBEROS_MODULE}`);
+      throw propertyError('sasl.jaas.config', `GSSAPI requires ${KERBEROS_MODULE}`);
     }
     const kerberos = readKerberosConfig(new ClientProperties(properties), options);
     const user = options.get('principal') ?? 'the principal of the credential cache';
@@ -174,7 +174,7 @@ function readLogin(properties: ReadonlyMap<string, string>): Login {
   }
   const [username, password] = [options.get('username'), options.get('password')];
   if (!username || !password) {
-    throw new KafkaError('sasl.jaas.config: the options username and password are required');
+    throw propertyError('sasl.jaas.config', 'the options username and password are required');
   }
   const isToken = options.get('tokenauth')?.toLowerCase() === 'true';
   return {
@@ -202,7 +202,7 @@ function readLoginModule(
   try {
     return parseJaasConfig(text);
   } catch (error) {
-    if (error instanceof JaasError) throw new KafkaError(`sasl.jaas.config: ${error.message}`);
+    if (error instanceof JaasError) throw propertyError('sasl.jaas.config', error.message);
     throw error;
   }
 }
@@ -212,8 +212,8 @@ function withUserErrors<Result>(read: () => Result): Result {
     return read();
   } catch (error) {
     if (error instanceof KafkaError) throw error;
-    if (error instanceof ConfigError || error instanceof UserError)
-      throw new KafkaError(error.message);
+    if (error instanceof ConfigError) throw new PropertyError(error.key, error.message);
+    if (error instanceof UserError) throw new KafkaError(error.message);
     throw error;
   }
 }

@@ -10,3 +10,15 @@ export class RejectedSettingError extends RefusalError {}
 
 /** A port of the host cannot be bound. */
 export class PublishError extends UserError {}
+
+/** A container has no file at this path. It may be the cause of another error. */
+export class MissingFileError extends UserError {
+  readonly path: string;
+
+  constructor(path: string) {
+    super(
+      `${path}: No such file: with Odradek, a container has only the files that were copied into it`,
+    );
+    this.path = path;
+  }
+}

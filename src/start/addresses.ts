@@ -58,6 +58,8 @@ export function bootstrapServersOf(brokers: NodeAddresses['brokers']): string {
 export type Announcement = LaunchAddresses & {
   /** Further lines for people, which the JSON form omits. */
   readonly lines: readonly string[];
+  /** The entries of `lines` that `odradek status` omits, because they hold only at startup. */
+  readonly startupLines?: readonly string[];
   /** The environment variables that have set something. They may have been meant for an application. */
   readonly variables?: readonly string[];
   /** The ports that the configs or the Compose file name. A restart frees them. */

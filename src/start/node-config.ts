@@ -102,7 +102,7 @@ export function toUserError(error: unknown, sources: ConfigSources = {}): unknow
     error instanceof HaltError ||
     isBrokenLinkError(error)
   ) {
-    return new UserError(error.message);
+    return new UserError(error.message, { cause: error });
   }
   const { code, syscall, message } = error as NodeJS.ErrnoException;
   return code !== undefined && syscall !== undefined ? new UserError(message) : error;

@@ -3,7 +3,7 @@ import type { BrokerLogger } from '../../base/logger.ts';
 import { UserError } from '../../base/user-error.ts';
 import { initiateGssapi, KerberosLogin } from '../../platform/kerberos/kerberos-login.ts';
 import { KerberosService } from '../../platform/kerberos/kerberos-service.ts';
-import { failureOf } from '../../platform/kerberos/protocol/kerberos-error.ts';
+import { failureOf, KerberosConfigError } from '../../platform/kerberos/protocol/kerberos-error.ts';
 import { ReplayCache } from '../../platform/kerberos/protocol/replay-cache.ts';
 import { ConfigError } from '../../protocol/config/config-value.ts';
 import { GSSAPI } from '../../protocol/sasl/login-modules.ts';
@@ -77,10 +77,9 @@ function asConfigError<Result>(listener: ListenerConfig, check: () => Result): R
     return check();
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
-    const named = /^sasl\.kerberos\.[a-z.]+/.exec(error.message)?.[0];
-    if (named !== undefined) {
+    if (error instanceof KerberosConfigError) {
       throw new ConfigError(
-        listener.setKeyOf(named),
+        listener.setKeyOf(error.key),
         null,
         error.message,
         'a value as for Apache Kafka',

@@ -76,6 +76,29 @@ export type Storage = {
 /** The log directories do not match the configuration. The message is meant for the user. */
 export class StorageError extends Error {}
 
+/** A log directory belongs to a node with another id. */
+export class NodeIdError extends StorageError {
+  readonly storedId: number;
+
+  constructor(path: string, storedId: number, nodeId: number) {
+    super(`${path} has node.id=${storedId}, but this node's id is ${nodeId}`);
+    this.storedId = storedId;
+  }
+}
+
+/** The metadata needs a later Kafka release than the one that the node imitates. */
+export class NewerDataError extends StorageError {
+  /** The message without its advice. */
+  readonly problem: string;
+
+  constructor(problem: string) {
+    super(
+      `${problem}: use --memory or a new data directory, or start without --kafka-version (odradek.kafka.version).`,
+    );
+    this.problem = problem;
+  }
+}
+
 /** The initial content of a new log directory. */
 export type LogDirFormat = {
   readonly bootstrapRecords: readonly MetadataRecord[];
@@ -306,11 +329,8 @@ function verifyEach(
   const [first] = found;
   for (const [logDir, properties] of found) {
     const path = `${logDir}/${META_PROPERTIES_FILE}`;
-    if (properties.nodeId !== options.nodeId) {
-      throw new StorageError(
-        `${path} has node.id=${properties.nodeId}, but this node's id is ${options.nodeId}`,
-      );
-    }
+    if (properties.nodeId !== options.nodeId)
+      throw new NodeIdError(path, properties.nodeId, options.nodeId);
     const expected = options.clusterId ?? first![1].clusterId;
     if (properties.clusterId !== expected) {
       const actual = `${path} has cluster.id=${properties.clusterId}`;

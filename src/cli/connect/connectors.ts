@@ -1,10 +1,12 @@
 /** `odradek connectors`: manages the connectors of Odradek's workers or Apache Kafka's. */
+
 import { jsonMembers } from '../../base/json/json-members.ts';
 import { causesRootFirst } from '../../base/text/stack-trace.ts';
 import { UserError } from '../../base/user-error.ts';
 import { haveSameEntries } from '../../connect/core/config-records.ts';
 import type { StatusJson } from '../../connect/http/connector-json.ts';
 import { readConnectorFiles } from '../../connect/start/connector-files.ts';
+import { invalidConnectorText } from '../../connect/worker/herder/api-error.ts';
 import { readUserText } from '../../platform/files/user-file.ts';
 import { nowMs } from '../../platform/real-time.ts';
 import { sleep } from '../../platform/timers.ts';
@@ -19,6 +21,10 @@ import {
 type Options = OutputOptions & WorkerOptions;
 type WaitOptions = Options & { readonly wait?: boolean; readonly timeoutMs: number };
 type Config = Readonly<Record<string, string>>;
+type ValidationJson = {
+  readonly error_count?: number;
+  readonly configs?: readonly { readonly value: { readonly errors: readonly string[] } | null }[];
+};
 type Outcome = { readonly name: string; readonly result: string };
 
 const POLL_INTERVAL_MS = 100;
@@ -110,11 +116,30 @@ export async function applyConnectors(
       if (!isUnchanged) await client.send('PUT', path, JSON.stringify(Object.fromEntries(config)));
     } catch (error) {
       if (!(error instanceof ConnectResponseError)) throw error;
-      throw new UserError(`${origin}: ${error.message.replace(/\nYou can also find .*$/, '')}`);
+      const errors = error.status === 400 ? await listConfigErrors(client, config) : [];
+      const reason = errors.length === 0 ? error.message : invalidConnectorText(errors);
+      throw new UserError(`${origin}: ${reason}`);
     }
     await waitFor(client, name, null, options);
     return { name, result: isUnchanged ? 'unchanged' : stored === null ? 'created' : 'updated' };
   });
+}
+
+/** Returns the errors that the worker finds in a config. Returns none if it cannot list them all, as for an unknown class. */
+async function listConfigErrors(
+  client: ConnectClient,
+  config: ReadonlyMap<string, string>,
+): Promise<string[]> {
+  const path = `/connector-plugins/${encodeURIComponent(config.get('connector.class') ?? '')}/config/validate`;
+  try {
+    const { json } = await client.send('PUT', path, JSON.stringify(Object.fromEntries(config)));
+    const { error_count: count, configs = [] } = (json ?? {}) as ValidationJson;
+    const errors = configs.flatMap(({ value }) => value?.errors ?? []);
+    return errors.length === count ? errors : [];
+  } catch (error) {
+    if (error instanceof UserError) return [];
+    throw error;
+  }
 }
 
 export async function changeState(
@@ -173,8 +198,9 @@ export async function connectorOffsets(
     if (options.set !== undefined) await client.send('PATCH', path, readUserText(options.set));
     if (options.reset === true) await client.send('DELETE', path);
   } catch (error) {
-    if (!(error instanceof ConnectResponseError) || !error.message.includes('STOPPED state'))
-      throw error;
+    if (!(error instanceof ConnectResponseError) || error.status !== 400) throw error;
+    const status = await client.find<StatusJson>(connectorPath(name, '/status'));
+    if (status === null || status.connector.state === 'STOPPED') throw error;
     throw new UserError(
       `${name} must be stopped before its offsets can be changed: use odradek connectors stop`,
     );

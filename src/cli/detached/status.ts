@@ -27,10 +27,9 @@ function otherAddresses({
   consoleUrl,
   caFile,
   lines,
+  startupLines = [],
 }: DetachedStatus): string[] {
-  // The topics and the process ids may have changed since the startup.
-  const isLasting = (line: string): boolean =>
-    !/^odradek: (?:topics |try |broker \d+ has pid )/.test(line);
+  const isLasting = (line: string): boolean => !startupLines.includes(line);
   return [
     ...(adminUrl === null ? memberAdminUrls : [adminUrl]).map((url) => `admin on ${url}`),
     ...(consoleUrl === null ? [] : [`console on ${consoleUrl}`]),

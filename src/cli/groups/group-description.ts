@@ -1,6 +1,5 @@
 /** `odradek groups describe`: state, members with their assignments, and offsets with lag. */
 
-import { UserError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import type {
   DescribedGroup,
@@ -10,6 +9,7 @@ import type {
 import { fromShareGroup } from '../../client/admin/group-description.ts';
 import type { ShareOffset } from '../../client/admin/share-groups.ts';
 import { countRecords } from '../../client/consumer/record-counts.ts';
+import { MissingGroupError } from '../name-suggestions.ts';
 import {
   type Cell,
   type OutputOptions,
@@ -63,7 +63,7 @@ export async function describeGroup(
     const group = await admin.groups.describeConsumerOrStreams(groupId);
     const lags = await fetchLags(admin, group);
     if (group.state === 'Dead' && lags.length === 0) {
-      throw new UserError(`group ${groupId} does not exist`);
+      throw new MissingGroupError(groupId);
     }
     described.push({ group, lags, shareOffsets: null });
   }

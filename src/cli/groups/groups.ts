@@ -6,6 +6,7 @@ import type { MemberIdentity } from '../../client/admin/groups.ts';
 import { inputTopics } from '../../client/admin/streams-groups.ts';
 import { checkResponse } from '../../client/kafka-error.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
+import { MissingGroupError } from '../name-suggestions.ts';
 import { type OutputOptions, printJson, printLine, printTable } from '../output.ts';
 import { type GroupSelection, parseTopicArgument, selectGroups } from './group-arguments.ts';
 import { deleteInternalTopics, findInternalTopics } from './internal-topics.ts';
@@ -79,7 +80,7 @@ export async function deleteGroup(
 ): Promise<void> {
   const groupIds = await selectGroups(admin, named, options);
   const rows: { group: string; deleted: boolean; error: string | null }[] = [];
-  const refusals: string[] = [];
+  const refusals: UserError[] = [];
   // As in Kafka's tool, a group that cannot be deleted does not stop the others.
   for (const group of groupIds) {
     const topics = options.deleteAllInternalTopics
@@ -89,23 +90,20 @@ export async function deleteGroup(
     if (errorCode === ErrorCode.NONE) await deleteInternalTopics(admin, topics);
     const deleted = errorCode === ErrorCode.NONE;
     rows.push({ group, deleted, error: deleted ? null : errorName(errorCode) });
-    if (!deleted) refusals.push(deletionErrorText(group, errorCode));
+    if (!deleted) refusals.push(deletionError(group, errorCode));
   }
   if (options.json) printJson(rows);
   else for (const { group, deleted } of rows) if (deleted) printLine(`deleted ${group}`);
-  if (refusals.length > 0) throw new UserError(refusals.join('; '));
+  if (refusals.length === 1) throw refusals[0];
+  if (refusals.length > 1) throw new UserError(refusals.map(({ message }) => message).join('; '));
 }
 
-function deletionErrorText(groupId: string, errorCode: number): string {
-  if (errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return doesNotExist(groupId).message;
+function deletionError(groupId: string, errorCode: number): UserError {
+  if (errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return new MissingGroupError(groupId);
   if (errorCode === ErrorCode.NON_EMPTY_GROUP) {
-    return `group ${groupId} still has members (${errorName(errorCode)})`;
+    return new UserError(`group ${groupId} still has members (${errorName(errorCode)})`);
   }
-  return `group ${groupId} was not deleted (${errorName(errorCode)})`;
-}
-
-function doesNotExist(groupId: string): UserError {
-  return new UserError(`group ${groupId} does not exist`);
+  return new UserError(`group ${groupId} was not deleted (${errorName(errorCode)})`);
 }
 
 function oneGroup(named: string | undefined, option: string | undefined): string {
@@ -151,11 +149,11 @@ export async function deleteGroupOffsets(
   if (empty !== undefined) {
     // A topic has no committed offsets. Check whether the whole group is missing, to report the right error.
     const { state } = await admin.groups.describeConsumerOrStreams(groupId);
-    if (state === 'Dead' && committed.size === 0) throw doesNotExist(groupId);
+    if (state === 'Dead' && committed.size === 0) throw new MissingGroupError(groupId);
     throw new UserError(`group ${groupId} has no offsets for topic ${empty.topic}`);
   }
   const response = await admin.groups.deleteOffsets(groupId, topics);
-  if (response.errorCode === ErrorCode.GROUP_ID_NOT_FOUND) throw doesNotExist(groupId);
+  if (response.errorCode === ErrorCode.GROUP_ID_NOT_FOUND) throw new MissingGroupError(groupId);
   if (response.errorCode === ErrorCode.NON_EMPTY_GROUP) {
     throw new UserError(
       `group ${groupId} has members whose subscriptions are unknown: its offsets cannot be deleted ` +
@@ -235,7 +233,7 @@ export async function removeMembers(
       `members of a ${group.type} group cannot be removed: stop the client instead`,
     );
   }
-  if (group.state === 'Dead') throw doesNotExist(groupId);
+  if (group.state === 'Dead') throw new MissingGroupError(groupId);
   if (options.all) {
     for (const { memberId, instanceId } of group.members) {
       members.push(instanceId === null ? { memberId } : { instanceId });

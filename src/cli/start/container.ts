@@ -2,8 +2,10 @@
 
 import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
+import { findCause } from '../../base/error-message.ts';
 import { propertiesText } from '../../base/text/properties.ts';
 import { UserError } from '../../base/user-error.ts';
+import { NewerDataError, NodeIdError } from '../../broker/storage/storage-format.ts';
 import { isVariableName } from '../../containers/image/container-options.ts';
 import {
   type ContainerRole,
@@ -121,16 +123,20 @@ export async function runContainer(
 /** Under `odradek compose`, the image's tag chooses the Kafka release, and the user cannot pass options. */
 function withComposeAdvice(error: unknown): never {
   const replaced = process.env[REPLACES_VARIABLE];
-  if (replaced && error instanceof Error)
-    error.message = error.message
-      .replace(
-        /use --memory or a new data directory.*/,
-        `the records are newer than ${replaced}. Go back to the earlier tag, or delete this container's volume`,
-      )
-      .replace(
-        /has node\.id=(\d+), but this node's id is \d+$/,
-        "$&. To keep the records, give the service the node id $1 again. Otherwise delete this container's volume",
-      );
+  if (!replaced) throw error;
+  const newer = findCause(error, NewerDataError);
+  if (newer !== null) {
+    throw new UserError(
+      `${newer.problem}: the records are newer than ${replaced}. Go back to the earlier tag, or delete this container's volume`,
+    );
+  }
+  const other = findCause(error, NodeIdError);
+  if (other !== null) {
+    throw new UserError(
+      `${other.message}. To keep the records, give the service the node id ${other.storedId} again. ` +
+        "Otherwise delete this container's volume",
+    );
+  }
   throw error;
 }
 

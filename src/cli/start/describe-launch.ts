@@ -19,14 +19,17 @@ export function describeLaunch(launch: Launch): Announcement {
   const trust = caFile === undefined ? '' : ` --tls-ca ${pathWord(caFile)}`;
   const login = security.login === null ? '' : ` --user ${security.login.name}:PASSWORD`;
   const example = `odradek: try odradek topics list -b ${bootstrapServersOf(brokers)}${trust}${login}`;
+  const topicLines =
+    spec.topics === undefined ? [] : [`odradek: topics ${spec.topics.names.join(', ')}`];
+  const pidLines = brokers.flatMap(({ nodeId, pid }) =>
+    pid === undefined ? [] : [`odradek: broker ${nodeId} has pid ${pid}`],
+  );
   const lines = [
-    ...(spec.topics === undefined ? [] : [`odradek: topics ${spec.topics.names.join(', ')}`]),
+    ...topicLines,
     ...services.running.map(({ kind, url }) => `odradek: ${SERVICE_NAMES[kind]} on ${url}`),
     ...dockerLines(launch),
     ...readyLines,
-    ...brokers.flatMap(({ nodeId, pid }) =>
-      pid === undefined ? [] : [`odradek: broker ${nodeId} has pid ${pid}`],
-    ),
+    ...pidLines,
     ...(security.node === undefined ? [] : [example]),
   ];
   const variables = [
@@ -37,6 +40,7 @@ export function describeLaunch(launch: Launch): Announcement {
   return {
     ...addresses,
     lines,
+    startupLines: [...topicLines, ...pidLines, example],
     configuredPorts: launch.configuredPorts,
     loopbackPorts: nodes.config.brokerListeners
       .filter(

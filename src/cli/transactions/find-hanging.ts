@@ -2,7 +2,7 @@
 
 import { UserError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
-import { checkResponse } from '../../client/kafka-error.ts';
+import { checkResponse, MissingTopicError } from '../../client/kafka-error.ts';
 import type { TopicPartition } from '../../client/partition-offsets.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { type OutputOptions, printJson, printLine, printTable } from '../output.ts';
@@ -81,7 +81,7 @@ async function partitionsByBroker(
   let isFound = onlyPartition === undefined;
   for (const { name, errorCode, partitions } of topics) {
     if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && onlyTopic !== undefined) {
-      throw new UserError(`topic ${onlyTopic} does not exist`);
+      throw new MissingTopicError(onlyTopic);
     }
     checkResponse(`topic ${name}`, errorCode, null);
     for (const { partitionIndex, leaderId, replicaNodes } of partitions) {

@@ -9,7 +9,7 @@ import { isObject } from '../../base/json/is-object.ts';
 import { readUserText } from '../../platform/files/user-file.ts';
 import { wallMs } from '../../platform/real-time.ts';
 import { privateKeyOf } from '../../platform/tls/pem.ts';
-import { KafkaError } from '../kafka-error.ts';
+import { KafkaError, propertyError } from '../kafka-error.ts';
 import { encodeJwtParts, type JsonRecord } from './jwt.ts';
 import type { LoginSettings } from './login-settings.ts';
 
@@ -65,7 +65,7 @@ export function fromFile<Result>(
   try {
     return parse(readUserText(path));
   } catch (error) {
-    throw new KafkaError(`${key}: ${messageOf(error)}`);
+    throw propertyError(key, messageOf(error));
   }
 }
 

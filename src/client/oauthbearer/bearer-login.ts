@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { messageOf } from '../../base/error-message.ts';
 import { OAUTHBEARER } from '../../protocol/sasl/login-modules.ts';
 import type { BearerCredentials } from '../../protocol/sasl/sasl-client-authenticator.ts';
-import { KafkaError, UnavailableError } from '../kafka-error.ts';
+import { propertyError, UnavailableError } from '../kafka-error.ts';
 import { fromFile } from './assertion.ts';
 import { LOGIN_PROPERTY, LoginSettings } from './login-settings.ts';
 import { readRefreshRules, TokenCache } from './token-cache.ts';
@@ -108,7 +108,7 @@ function readSource(settings: LoginSettings): [TokenCache | (() => string), stri
   const text = settings.optional(URL_KEY)!;
   const url = URL.canParse(text) ? new URL(text) : null;
   if (url === null || !/^(?:https?|file):$/.test(url.protocol))
-    throw new KafkaError(`${URL_KEY}: ${text} is not an https, http or file URL`);
+    throw propertyError(URL_KEY, `${text} is not an https, http or file URL`);
   const isFile = url.protocol === 'file:';
   const retriever = settings.className(
     RETRIEVER_KEY,
@@ -117,7 +117,7 @@ function readSource(settings: LoginSettings): [TokenCache | (() => string), stri
   );
   const isChosen = retriever !== null && retriever !== 'DefaultJwtRetriever';
   if (isChosen && isFile !== (retriever === 'FileJwtRetriever'))
-    throw new KafkaError(`${RETRIEVER_KEY}: ${retriever} cannot use ${url.protocol} URLs`);
+    throw propertyError(RETRIEVER_KEY, `${retriever} cannot use ${url.protocol} URLs`);
   if (isFile) {
     const path = pathOf(url);
     const read = (): string => fromFile(URL_KEY, path, (token) => token.trim());
@@ -133,7 +133,7 @@ function pathOf(url: URL): string {
   try {
     return fileURLToPath(url);
   } catch (error) {
-    throw new KafkaError(`${URL_KEY}: ${messageOf(error)}`);
+    throw propertyError(URL_KEY, messageOf(error));
   }
 }
 
@@ -144,8 +144,9 @@ function readExtensions(settings: LoginSettings): Properties {
   );
   for (const [name, value] of extensions) {
     if (name !== 'auth' && /^[A-Za-z]+$/.test(name) && /^[ -~\t\r\n]+$/.test(value)) continue;
-    throw new KafkaError(
-      `sasl.jaas.config: invalid extension ${name}: expected a name of letters other than auth, and a value of ASCII text`,
+    throw propertyError(
+      'sasl.jaas.config',
+      `invalid extension ${name}: expected a name of letters other than auth, and a value of ASCII text`,
     );
   }
   return extensions;

@@ -8,7 +8,7 @@ import { isTemporaryStatus } from '../../http/storage-request.ts';
 import { nowMs, wallMs } from '../../platform/real-time.ts';
 import { sleep, TIMER_MAX_MS } from '../../platform/timers.ts';
 import { clientTlsOf, tlsProblemOf } from '../../platform/tls/client-tls.ts';
-import { KafkaError } from '../kafka-error.ts';
+import { KafkaError, propertyError } from '../kafka-error.ts';
 import { claimsOf, fieldsOf } from './jwt.ts';
 import type { LoginSettings } from './login-settings.ts';
 import type { TokenRequest } from './token-request.ts';
@@ -120,7 +120,7 @@ export class TokenEndpoint {
 
   private failure(reason: string, retriable: boolean): KafkaError {
     const { origin, pathname } = this.url;
-    const message = `${URL_KEY}: cannot get a token from ${origin}${pathname}: ${reason}`;
-    return new KafkaError(message, { retriable });
+    const why = `cannot get a token from ${origin}${pathname}: ${reason}`;
+    return propertyError(URL_KEY, why, { retriable });
   }
 }

@@ -1,6 +1,6 @@
 /** Builds unsigned tokens from the JAAS options (OAuthBearerUnsecuredLoginCallbackHandler). */
 import { wallMs } from '../../platform/real-time.ts';
-import { KafkaError } from '../kafka-error.ts';
+import { propertyError } from '../kafka-error.ts';
 import { encodeJwtParts } from './jwt.ts';
 import type { LoginSettings } from './login-settings.ts';
 import { URL_KEY } from './token-endpoint.ts';
@@ -18,8 +18,9 @@ export function readUnsignedToken(settings: LoginSettings): () => string {
   const principal = settings.option('unsecuredLoginPrincipalClaimName')?.trim() || 'sub';
   if (claims[principal] === undefined) {
     const needed = `unsecuredLoginStringClaim_${principal}`;
-    throw new KafkaError(
-      `sasl.jaas.config: the token has no principal: set ${needed}, or ${URL_KEY}`,
+    throw propertyError(
+      'sasl.jaas.config',
+      `the token has no principal: set ${needed}, or ${URL_KEY}`,
     );
   }
   const lifetime = 'unsecuredLoginLifetimeSeconds';
@@ -32,5 +33,5 @@ export function readUnsignedToken(settings: LoginSettings): () => string {
 
 function numberOf(option: string, text: string): number {
   if (text.trim() !== '' && Number.isFinite(Number(text))) return Number(text);
-  throw new KafkaError(`sasl.jaas.config: the option ${option} is not a number`);
+  throw propertyError('sasl.jaas.config', `the option ${option} is not a number`);
 }

@@ -15,7 +15,11 @@ import { encodeConfigRecord, haveSameEntries, type Properties } from '../core/co
 import { decide } from '../core/decide.ts';
 import { ConnectError } from '../data/errors.ts';
 import { InvalidOffsetsError } from '../data/positions.ts';
-import { ApiError } from '../worker/herder/api-error.ts';
+import {
+  ApiError,
+  InvalidConnectorError,
+  invalidConnectorText,
+} from '../worker/herder/api-error.ts';
 import { ConnectorAdmin } from '../worker/herder/connector-admin.ts';
 import { Herder, type HerderOptions } from '../worker/herder/herder.ts';
 import { checkConnector } from '../worker/herder/validate.ts';
@@ -92,7 +96,8 @@ async function checkInitial(
     for (const warning of warnings) logger.warn(`[${config.get('name')}] ${warning}`);
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
-    const reason = error.message.replace(/\nYou can also find .*$/, '');
+    const reason =
+      error instanceof InvalidConnectorError ? invalidConnectorText(error.errors) : error.message;
     throw new UserError(`connector ${config.get('name') ?? 'without a name'}: ${reason}`, {
       cause: error,
     });

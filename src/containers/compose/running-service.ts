@@ -1,9 +1,9 @@
 /** A server or a set-up container of a Compose project, from its start until its script is complete. */
 import { once } from 'node:events';
 import { posix } from 'node:path';
-import { messageOf } from '../../base/error-message.ts';
+import { findCause, messageOf } from '../../base/error-message.ts';
 import { UserError } from '../../base/user-error.ts';
-import { NeedsDockerError, RejectedSettingError } from '../errors.ts';
+import { MissingFileError, NeedsDockerError, RejectedSettingError } from '../errors.ts';
 import { runProgram } from '../shell/shell.ts';
 import type { Container } from '../stack/container.ts';
 import type { Stack } from '../stack/stack.ts';
@@ -150,15 +150,12 @@ export class RunningService {
   }
 
   /** Projects often generate their key stores with a script that the user must run first. */
-  private missingSources(reason: string): string {
-    return [...new Set(reason.match(/(?<= )\/[\w./-]*\w/g))]
-      .map((path) => {
-        const source = this.files.findMissingSource(posix.normalize(path));
-        return source === null
-          ? ''
-          : `\n${path} is mounted from ${shownPath(source)}, which does not exist`;
-      })
-      .join('');
+  private missingSource(error: unknown): string {
+    const path = findCause(error, MissingFileError)?.path;
+    const source = path === undefined ? null : this.files.findMissingSource(posix.normalize(path));
+    return source === null
+      ? ''
+      : `\n${path} is mounted from ${shownPath(source)}, which does not exist`;
   }
 
   private async reporting(work: () => Promise<void>): Promise<void> {
@@ -179,7 +176,7 @@ export class RunningService {
         this.service,
         reason +
           output +
-          this.missingSources(reason) +
+          this.missingSource(error) +
           (needsShell ? `\n${RUN_IN_DOCKER} \`${this.settings.dockerCommand}\`` : '') +
           (isOldData ? '\nTo start from empty data, add --fresh' : ''),
       );

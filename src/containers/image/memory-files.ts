@@ -6,7 +6,7 @@ import { decodeText } from '../../base/text/decode-text.ts';
 import { UserError } from '../../base/user-error.ts';
 import { FILES_BYTES_MAX } from '../../interpreter/limits.ts';
 import type { Mode } from '../../interpreter/machine.ts';
-import { NeedsDockerError } from '../errors.ts';
+import { MissingFileError, NeedsDockerError } from '../errors.ts';
 import type { ContainerFiles, Mount } from './container-files.ts';
 
 const BLOCK_BYTES = 512;
@@ -78,9 +78,7 @@ export class MemoryFiles implements ContainerFiles {
   read(path: string): Buffer {
     const chunks = this.chunksByPath.get(path);
     if (chunks !== undefined) return Buffer.concat(chunks);
-    throw new UserError(
-      `${path}: No such file: with Odradek, a container has only the files that were copied into it`,
-    );
+    throw new MissingFileError(path);
   }
 
   /** Returns the size of a file that is in memory. */

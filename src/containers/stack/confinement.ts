@@ -22,7 +22,7 @@ import {
   parseJaasFile,
 } from '../../protocol/sasl/jaas.ts';
 import { KERBEROS_MODULE } from '../../protocol/sasl/login-modules.ts';
-import { NeedsDockerError } from '../errors.ts';
+import { MissingFileError, NeedsDockerError } from '../errors.ts';
 import type { MemoryFiles } from '../image/memory-files.ts';
 import type { Properties } from '../shell/machine.ts';
 
@@ -115,7 +115,10 @@ export class Confinement {
   private existing(key: string, given: string): string {
     const path = posix.resolve('/', given);
     if (this.files.has(path)) return path;
-    throw new NeedsDockerError(`its ${key} names ${path}, which was not copied into the container`);
+    throw new NeedsDockerError(
+      `its ${key} names ${path}, which was not copied into the container`,
+      { cause: new MissingFileError(path) },
+    );
   }
 }
 

@@ -225,7 +225,9 @@ export class Container extends ContainerMachine implements Startup {
       .catch((error: unknown) => {
         if (error instanceof NeedsDockerError) throw error;
         const [reason] = messageOf(error).split('\n');
-        throw new RejectedSettingError(`Odradek does not start with its settings (${reason})`);
+        throw new RejectedSettingError(`Odradek does not start with its settings (${reason})`, {
+          cause: error,
+        });
       });
     void server.ended?.then((failure) => {
       if (failure === null || this.server !== server) return;

@@ -26,7 +26,7 @@ import type { Credential } from './protocol/credential.ts';
 import { parseCredentialCache } from './protocol/credential-cache.ts';
 import { Initiator } from './protocol/initiator.ts';
 import { type Ambient, logIn, renew, requestTicket } from './protocol/kdc-exchanges.ts';
-import { failureOf, KerberosError } from './protocol/kerberos-error.ts';
+import { failureOf, KerberosConfigError, KerberosError } from './protocol/kerberos-error.ts';
 import {
   grantedRealmOf,
   isSamePrincipal,
@@ -207,5 +207,5 @@ export async function initiateGssapi({
 
 function checkFraction(key: string, value: number): void {
   if (value >= 0 && value <= 1) return;
-  throw new KerberosError(`${key} must be a number from 0 to 1`);
+  throw new KerberosConfigError(key, `${key} must be a number from 0 to 1`);
 }

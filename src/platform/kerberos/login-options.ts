@@ -3,7 +3,7 @@ import { kerberosFilePath } from '../../protocol/sasl/login-modules.ts';
 import type { KerberosConfig } from '../../protocol/sasl/sasl-work.ts';
 import { readUserFile } from '../files/user-file.ts';
 import type { Krb5Config } from './krb5-config.ts';
-import { KerberosError } from './protocol/kerberos-error.ts';
+import { KerberosConfigError, KerberosError } from './protocol/kerberos-error.ts';
 import { type KeytabEntry, keysOf, parseKeytab } from './protocol/keytab.ts';
 import { type Principal, parsePrincipal } from './protocol/principal.ts';
 
@@ -62,8 +62,10 @@ export function serviceNameOf({ options, serviceName }: KerberosConfig): string 
   }
   const name = inJaas || serviceName;
   if (name) return name;
-  throw new KerberosError(
-    "sasl.kerberos.service.name is not set: it is the first part of the brokers' principals, usually kafka",
+  const key = 'sasl.kerberos.service.name';
+  throw new KerberosConfigError(
+    key,
+    `${key} is not set: it is the first part of the brokers' principals, usually kafka`,
   );
 }
 

@@ -53,6 +53,28 @@ describe('commands', () => {
     }
   });
 
+  const OAUTH = 'security.protocol=SASL_PLAINTEXT\nsasl.mechanism=OAUTHBEARER';
+  const OAUTH_MODULE = 'org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule';
+
+  it.each([
+    ['security.protocol=TLS', ':1: security.protocol: TLS is not one of'],
+    ['security.protocol=SSL\nssl.truststore.location=/no/such', ':2: ssl.truststore.location: '],
+    [`${OAUTH}\nsasl.jaas.config=${OAUTH_MODULE} required;`, ':3: sasl.jaas.config: the token has'],
+    [
+      `${OAUTH}\nsasl.jaas.config=${OAUTH_MODULE} required;\nsasl.oauthbearer.token.endpoint.url=file:///no/such`,
+      ':4: sasl.oauthbearer.token.endpoint.url: ',
+    ],
+    [
+      'security.protocol=SASL_PLAINTEXT\nsasl.kerberos.ticket.renew.jitter=x\n' +
+        'sasl.jaas.config=com.sun.security.auth.module.Krb5LoginModule required;',
+      ':2: Invalid value x for configuration sasl.kerberos.ticket.renew.jitter',
+    ],
+  ])('an error about a client property names its line in %j', async (text, message) => {
+    const file = join(directory, 'invalid.properties');
+    writeFileSync(file, text);
+    await expect(run(plain, [...LIST, '--command-config', file])).rejects.toThrow(file + message);
+  });
+
   it('commands explain TLS and authentication failures', async () => {
     const trust = ['--tls-ca', encrypted.tls!.caFile];
     const why = 'it may require TLS (--tls-ca) or authentication (--user)';

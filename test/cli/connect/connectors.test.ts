@@ -64,6 +64,9 @@ it('manages a connector from its creation to its deletion', async () => {
     .toMatch(/^PARTITION +OFFSET\n{"filename":.* {"checksum":"8:\d+","position":8}\n$/);
   await expect(run('offsets', 'a/b', '--reset')).rejects.toThrow('a/b must be stopped');
   expect(await run('stop', 'a/b', '--wait')).toBe('a/b: stopped\n');
+  await expect(run('offsets', 'a/b', '--set', write('none.json', '{}'))).rejects.toThrow(
+    /^(?!.*must be stopped).*offsets/i,
+  );
   const edited = (await run('offsets', 'a/b', '--json')).replace('"position":8', '"position":4');
   expect(
     await run('offsets', 'a/b', '--set', write('offsets.json', `\ufeff${edited}`), '--json'),
@@ -98,6 +101,10 @@ it('reports the file of an invalid config, and an unreachable worker', async () 
   const file = write('bad.json', { name: 'bad', 'connector.class': 'FileStreamSource' });
   await expect(run('apply', file)).rejects.toThrow(
     /bad.json: .*\nMissing required configuration "topic".*value.$/,
+  );
+  const unknown = write('unknown.json', { name: 'unknown', 'connector.class': 'No/Such' });
+  await expect(run('apply', unknown)).rejects.toThrow(
+    /unknown.json: Failed to find any .*No\/Such/,
   );
   await expect(run('delete', '..')).rejects.toThrow('invalid connector name ".."');
   const closed = await startWorker(kafka.bootstrapServers);

@@ -114,12 +114,16 @@ it('startup names the variables that it applied, and none of their values', asyn
 });
 
 it('restart keeps the addresses, the variables and the data, and --fresh deletes the data only with consent', async () => {
-  const first = await detach('--port 0 --admin-port 0 --console --schema-registry 0 --fresh', {
-    KAFKA_NUM_PARTITIONS: '7',
-  });
+  const first = await detach(
+    '--port 0 --admin-port 0 --console --schema-registry 0 --fresh --topic first',
+    {
+      KAFKA_NUM_PARTITIONS: '7',
+    },
+  );
   const { bootstrapServers, consoleUrl, schemaRegistryUrl } = first;
   const { stdout: status } = await odradek('status');
   expect(status).toContain(`console on ${consoleUrl}\n  schema registry on ${schemaRegistryUrl}`);
+  expect(status).not.toContain('topics first');
   await odradek('topics create orders');
   expect((await odradek('rpk cluster info')).stdout).toContain(bootstrapServers.split(':')[1]);
   const second = JSON.parse((await odradek('restart --json')).stdout);

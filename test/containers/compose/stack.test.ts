@@ -514,13 +514,13 @@ it('a missing key store is reported with its path on the host, and without advic
   const environment = {
     ...kafka.environment,
     KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'PLAINTEXT:PLAINTEXT,HOST:SSL',
-    KAFKA_SSL_KEYSTORE_LOCATION: '/certs/kafka.jks',
+    KAFKA_SSL_KEYSTORE_LOCATION: '/certs/my key.jks',
   };
   const directory = project({ kafka: { ...kafka, environment, volumes: ['./secrets:/certs'] } });
   const { code, output } = await resultOf(odradek(directory, 'start', '--compose'));
   expect(code).toBe(1);
   expect(output).toContain(
-    `/certs/kafka.jks is mounted from ${join('secrets', 'kafka.jks')}, which does not exist`,
+    `/certs/my key.jks is mounted from ${join('secrets', 'my key.jks')}, which does not exist`,
   );
   expect(output).not.toContain('--compose-skip');
 });

@@ -20,7 +20,7 @@ import { type PluginCatalog, UnknownPluginError } from '../plugins/catalog.ts';
 import { checkClientOverrides, findIgnoredOverrides } from '../settings/client-settings.ts';
 import type { FileAccess } from '../settings/file-access.ts';
 import type { WorkerSettings } from '../settings/worker-settings.ts';
-import { ApiError } from './api-error.ts';
+import { ApiError, InvalidConnectorError } from './api-error.ts';
 import { withPluginTimeout } from './task-configs.ts';
 import {
   addFailure,
@@ -117,12 +117,7 @@ export async function checkConnector(
 }> {
   const { plugin, errors, warnings } = await validateConnector(config, context);
   if (errors.length === 0) return { config: config as Properties, plugin, warnings };
-  const lines = [
-    `Connector configuration is invalid and contains the following ${errors.length} error(s):`,
-    ...errors.map(({ message }) => message),
-    'You can also find the above list of errors at the endpoint `/connector-plugins/{connectorType}/config/validate`',
-  ];
-  throw new ApiError(400, lines.join('\n'));
+  throw new InvalidConnectorError(errors.map(({ message }) => message));
 }
 
 async function findConnector(

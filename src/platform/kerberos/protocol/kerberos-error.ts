@@ -14,6 +14,17 @@ export class KerberosError extends UserError {
   }
 }
 
+/** A `sasl.kerberos.*` config is invalid. Other errors at startup concern the options of the login module. */
+export class KerberosConfigError extends KerberosError {
+  readonly key: string;
+
+  /** `message` must name the config. */
+  constructor(key: string, message: string) {
+    super(message);
+    this.key = key;
+  }
+}
+
 /** Turns any error into a failed authentication, because an unauthenticated peer must not be able to stop the process. */
 export function failureOf(error: unknown): GssapiResult {
   const reason = error instanceof UserError ? error.message : String(error);

@@ -7,7 +7,7 @@
  *   the first component. Everything after the brackets is optional.
  */
 import { JavaRegex, JavaRegexError } from '../../../base/text/java-regex/java-regex.ts';
-import { KerberosError } from './kerberos-error.ts';
+import { KerberosConfigError, KerberosError } from './kerberos-error.ts';
 import { type Principal, principalText } from './principal.ts';
 
 /** Returns the user name, or null if the rule does not match. */
@@ -42,8 +42,9 @@ export class ShortNames {
 }
 
 function parseRule(text: string): Rule {
+  const key = 'sasl.kerberos.principal.to.local.rules';
   const invalid = (why: string): KerberosError =>
-    new KerberosError(`sasl.kerberos.principal.to.local.rules: Invalid rule: ${text} (${why})`);
+    new KerberosConfigError(key, `${key}: Invalid rule: ${text} (${why})`);
   const [, count, format = '', filter, from, to = '', repeats, letters] = RULE.exec(text) ?? [];
   if (count === undefined) throw invalid('expected DEFAULT or RULE:[n:format](filter)s/from/to/');
   for (const [parameter, digits] of format.matchAll(PARAMETER)) {
