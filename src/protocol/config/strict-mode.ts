@@ -24,6 +24,7 @@ export type Difference =
   | 'clusterReplicas'
   | 'malformedBatch'
   | 'repeatedEntry'
+  | 'changedList'
   | 'promptAssignment'
   | 'rebalanceDelay'
   | 'kafkaPythonDelay'
@@ -69,6 +70,12 @@ export const DIFFERENCES: Readonly<Record<Difference, Row>> = {
     'A list in a dynamic broker config repeats an entry',
     'Rejects it',
     'Ignores the repetition',
+  ],
+  changedList: [
+    'response',
+    'APPEND or SUBTRACT changes a list config of a group or a client-metrics subscription',
+    'Returns INVALID_CONFIG',
+    'Changes the list',
   ],
   promptAssignment: [
     'response',

@@ -26,7 +26,8 @@ export class Search {
   private readonly setup: Setup;
   private readonly options: SearchOptions;
   private readonly totals: Totals;
-  private readonly startMs = performance.now();
+  /** The time that the first brokers need to start does not count. */
+  private startMs = Number.POSITIVE_INFINITY;
   private nextSeed: number;
   private seedCount = 0;
   private requestCount = 0;
@@ -47,6 +48,7 @@ export class Search {
   async run(arenaOf: (setup: Setup, isFresh: boolean) => Promise<Arena>): Promise<void> {
     for (let isFresh = false; !this.hasEnded; isFresh = true) {
       const arena = await arenaOf(this.setup, isFresh);
+      if (!isFresh) this.startMs = performance.now();
       const restartsBefore = arena.restartCount;
       const work = async (): Promise<void> => {
         while (!this.hasEnded && arena.sequenceCount < SEQUENCES_PER_ARENA)

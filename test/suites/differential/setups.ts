@@ -20,7 +20,7 @@ export type Setup = {
   readonly timeShare: number;
 };
 
-const PLAIN: Setup = {
+export const PLAIN: Setup = {
   name: 'plain',
   release: CURRENT_KAFKA,
   nodeCount: 1,
@@ -58,13 +58,6 @@ export const LONG_TIMEOUT_MS = 600_000;
 /** No response may depend on a timer, or on work in the background. */
 const WITHOUT_TIMERS = {
   'group.initial.rebalance.delay.ms': 0,
-  'group.streams.initial.rebalance.delay.ms': 0,
-  ...forGroupTypes('assignment.interval.ms', 0),
-  ...forGroupTypes('assignor.offload.enable', false),
-  ...forGroupTypes('session.timeout.ms', LONG_TIMEOUT_MS),
-  ...forGroupTypes('max.session.timeout.ms', LONG_TIMEOUT_MS),
-  'group.share.record.lock.duration.ms': LONG_TIMEOUT_MS,
-  'group.share.max.record.lock.duration.ms': LONG_TIMEOUT_MS,
   'log.retention.check.interval.ms': ONE_DAY_MS,
   'log.initial.task.delay.ms': ONE_DAY_MS,
   'log.cleaner.backoff.ms': ONE_DAY_MS,
@@ -74,6 +67,17 @@ const WITHOUT_TIMERS = {
   'controller.quorum.append.linger.ms': 0,
   'group.coordinator.append.linger.ms': 0,
   'share.coordinator.append.linger.ms': 0,
+};
+
+/** The same for the kinds of group that Kafka 4 has added. */
+const NEW_GROUPS = {
+  'group.streams.initial.rebalance.delay.ms': 0,
+  ...forGroupTypes('assignment.interval.ms', 0),
+  ...forGroupTypes('assignor.offload.enable', false),
+  ...forGroupTypes('session.timeout.ms', LONG_TIMEOUT_MS),
+  ...forGroupTypes('max.session.timeout.ms', LONG_TIMEOUT_MS),
+  'group.share.record.lock.duration.ms': LONG_TIMEOUT_MS,
+  'group.share.max.record.lock.duration.ms': LONG_TIMEOUT_MS,
 };
 
 /** Followers catch up quickly, and a busy machine causes no election. */
@@ -90,9 +94,10 @@ const AUTHORIZER = {
   'allow.everyone.if.no.acl.found': true,
 };
 
-export function configsOf({ nodeCount, hasAuthorizer }: Setup): object {
+export function configsOf({ release, nodeCount, hasAuthorizer }: Setup): object {
   return {
     ...WITHOUT_TIMERS,
+    ...(release === CURRENT_KAFKA && NEW_GROUPS),
     ...(nodeCount > 1 && CLUSTER),
     ...(hasAuthorizer && AUTHORIZER),
     'offsets.topic.num.partitions': 1,

@@ -13,7 +13,6 @@
  *   --record           store Kafka's responses in the sequences that --case selects
  */
 import { randomInt } from 'node:crypto';
-import { kafkaJars } from '../../support/kafka/java.js';
 import {
   type Case,
   exitWithUsageError,
@@ -24,6 +23,7 @@ import {
 } from '../../support/suite.js';
 import { Arena } from './arena.ts';
 import { hasProfile } from './generator/profiles.ts';
+import { Deployment } from './peers/deployment.ts';
 import { withoutRaces } from './races.ts';
 import { describeExchange, describeFailure } from './report.ts';
 import { Search, type SearchOptions } from './search.ts';
@@ -92,9 +92,11 @@ let running: Arena | null = null;
 async function arenaOf(setup: Setup, isFresh = false): Promise<Arena> {
   if (running?.setup === setup && !isFresh) return running;
   await running?.stop();
-  running = new Arena(setup);
-  await running.start();
-  return running;
+  running = null;
+  const arena = new Arena(setup);
+  await arena.start().catch((error) => arena.stop().then(() => Promise.reject(error)));
+  running = arena;
+  return arena;
 }
 
 function searchOptionsOf(setup: Setup): SearchOptions {
@@ -161,7 +163,9 @@ const cases = setups.flatMap((setup) => [
 await runSuite(
   {
     cases: selectByPattern(cases, options),
-    prepare: async () => setups.map(({ release }) => kafkaJars(release)),
+    prepare: async () => {
+      for (const { release } of setups) await Deployment.prepare(release);
+    },
     tearDown: () => running?.stop(),
   },
   options,

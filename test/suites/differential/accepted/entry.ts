@@ -2,9 +2,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ApiName } from '../../../simulator/messages.ts';
 import type { Message } from '../../../support/tcp-client.ts';
-import type { Difference, Pair } from '../compare.ts';
+import { compareResponses, type Difference, type Pair } from '../compare.ts';
 import type { Setup } from '../setups.ts';
-import { type RequestStep, valuesAt } from '../step.ts';
+import { isMessage, type RequestStep, valuesAt } from '../step.ts';
 
 /** A request of a sequence, with both masked responses. */
 export type Exchange = Pair<Message> & {
@@ -70,4 +70,19 @@ export function parent({ difference }: Scene, levels = 0): Pair<Message> {
 /** Returns the earlier exchanges of these APIs. */
 export function earlier({ history }: Scene, ...apis: ApiName[]): Exchange[] {
   return history.filter(({ step }) => apis.includes(step.api));
+}
+
+/** Returns Kafka's error message in the struct that has the differing field. */
+export function kafkaMessage(scene: Scene): string {
+  return String(parent(scene).kafka['errorMessage'] ?? '');
+}
+
+/** Returns whether the difference is an element that only `side` has, and that equals one which both brokers have. */
+export function isSurplusCopy({ exchange, difference }: Scene, side: keyof Pair<unknown>): boolean {
+  const other = side === 'kafka' ? 'odradek' : 'kafka';
+  const element = difference[side];
+  if (difference[other] !== undefined || !isMessage(element)) return false;
+  const isEqual = (it: unknown): boolean =>
+    compareResponses({ kafka: element, odradek: it as Message }).length === 0;
+  return valuesAt(exchange[other], difference.path).some(isEqual);
 }

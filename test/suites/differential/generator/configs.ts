@@ -29,6 +29,8 @@ const VALUES_BY_NAME: Record<string, readonly string[]> = {
   metrics: split('*|org.apache.kafka.producer|a,b'),
 };
 
+/** The configs that Apache Kafka lacks. */
+const OWN = /^(odradek|confluent)\./;
 /** The topic configs that users set most often. */
 const COMMON =
   /^(cleanup|retention|compression\.type|min\.insync|max\.message|message\.time|segment\.(ms|bytes)|m..\.compaction)/;
@@ -76,7 +78,7 @@ export function config(s: Script, set: ConfigSet): Entry {
     );
     return { name, value: s.pick('1', 'x', null) };
   }
-  let rows = configRows.filter(([rowSet, name]) => rowSet === set && !name.startsWith('odradek.'));
+  let rows = configRows.filter(([rowSet, name]) => rowSet === set && !OWN.test(name));
   if (set === 'topic' && s.chance(0.5)) rows = rows.filter(([, name]) => COMMON.test(name));
   if (set === 'broker') rows = rows.filter(([, name]) => !EXTERNAL.test(name));
   if (set === 'broker' && s.chance(0.85)) rows = rows.filter(isDynamic);

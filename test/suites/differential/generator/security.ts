@@ -131,7 +131,7 @@ export const SECURITY_OPERATIONS: Record<string, Operation> = {
       ...credential(s),
       iterations: s.sometimes(4096, 8192, 4095, 16384, 16385, 0, -1),
       salt: s.mostly('salt', ''),
-      saltedPassword: s.mostly('p'.repeat(32), ''),
+      saltedPassword: s.chance(0.002) ? '' : 'p'.repeat(32),
     });
     s.add('AlterUserScramCredentials', {
       deletions: s.chance(0.6) ? [] : s.some(() => credential(s)),

@@ -11,17 +11,19 @@ import {
 } from '../../../../src/base/internal-topics.ts';
 import { METADATA_TOPIC_ID } from '../../../../src/base/uuid.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
+import { accepts } from '../../../support/accepts.js';
 import { authenticateClient } from '../../../support/authenticate.ts';
 import { freePort } from '../../../support/free-port.js';
-import { kafkaJava } from '../../../support/kafka/java.js';
+import type { Java } from '../../../support/kafka/java.js';
 import { CURRENT_KAFKA } from '../../../support/kafka-releases.js';
 import { Cluster } from '../../../support/process/cluster.js';
 import { type Node, ONE_REPLICA } from '../../../support/process/node.js';
 import { TcpClient } from '../../../support/tcp-client.ts';
 import { temporaryDirectory } from '../../../support/temporary-directory.js';
 import { until } from '../../../support/until.js';
-import { configsOf, type Setup } from '../setups.ts';
+import { configsOf, PLAIN, type Setup } from '../setups.ts';
 import { Connections } from './connections.ts';
+import { archiveClasses, javaOf } from './jvm.ts';
 
 export type BrokerKind = 'kafka' | 'odradek';
 
@@ -32,9 +34,6 @@ export const POLL_MS = 3;
 
 /** In a cluster, each kind of coordinator has a node of its own, which is the same for both kinds of broker. */
 export const CLUSTER_COORDINATORS = { share: 1, group: 2, transaction: 3 } as const;
-
-/** The first tier of the JIT compiler starts soonest, and the brokers mostly wait. */
-const JVM_OPTIONS = ['-Xmx768m', '-Xmn128m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
 
 export class Deployment {
   readonly setup: Setup;
@@ -68,14 +67,24 @@ export class Deployment {
     return this.setup.nodeCount > 1 ? CLUSTER_COORDINATORS[kind] : 1;
   }
 
-  async start(): Promise<void> {
+  /** Downloads a release of Apache Kafka, and prepares its JVM. */
+  static prepare(release: string): Promise<void> {
+    return archiveClasses(release, async (java) => {
+      const kafka = new Deployment('kafka', { ...PLAIN, release });
+      await kafka.start(java);
+      await kafka.node(1).stop();
+      await kafka.stop();
+    });
+  }
+
+  async start(java?: Java): Promise<void> {
     // Odradek would take the variables that select Kafka's jars for configs.
     const unset = Object.keys(process.env).filter((name) => name.startsWith('KAFKA_'));
     this.cluster = new Cluster(join(this.directory, this.kind), {
       isStatic: true,
       configs: { ...ONE_REPLICA, ...configsOf(this.setup), ...this.ownConfigs() },
       environment: Object.fromEntries(unset.map((name) => [name, undefined])),
-      java: kafkaJava(this.setup.release, JVM_OPTIONS),
+      java: java ?? ((...program) => javaOf(this.setup.release)(...program)),
     });
     for (const id of this.nodeIds) {
       const node = await this.cluster.addNode(id, this.kind, 'broker,controller');
@@ -83,7 +92,7 @@ export class Deployment {
       node.configs = this.listenerConfigs(node);
     }
     await this.cluster.formatAll();
-    await this.cluster.serveAll();
+    await this.serve();
     if (this.setup.nodeCount > 1) await this.placeCoordinators();
     await this.untilReady();
   }
@@ -91,7 +100,7 @@ export class Deployment {
   async restart(): Promise<void> {
     this.probes.closeAll();
     await Promise.all(this.nodeIds.map((id) => this.node(id).stop()));
-    await this.cluster!.serveAll();
+    await this.serve();
     await this.untilReady();
   }
 
@@ -144,6 +153,12 @@ export class Deployment {
     intervalMs: number = POLL_MS,
   ): Promise<unknown> {
     return until(`${what} on ${this.kind}`, SETTLE_TIMEOUT_MS, condition, intervalMs);
+  }
+
+  private async serve(): Promise<void> {
+    await this.cluster!.serveAll();
+    for (const port of this.probePorts.values())
+      await this.until('the listener for probes', () => accepts(`127.0.0.1:${port}`), 25);
   }
 
   private ownConfigs(): object {

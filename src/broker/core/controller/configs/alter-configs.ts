@@ -92,7 +92,7 @@ function alterOne(
   const changed: ChangedValue[] = [];
   for (const change of resource.changes) {
     const current = existing.get(change.name) ?? null;
-    const next = changedValue(resourceType, change, current);
+    const next = changedValue(config, resourceType, change, current);
     if (typeof next !== 'string' && next !== null) return next;
     // Unlike in Apache Kafka, a stored config that this release does not know can be deleted.
     const isUnchanged = next === null ? !stored.has(change.name) : next === current;
@@ -123,6 +123,7 @@ function alterOne(
 }
 
 function changedValue(
+  config: KafkaConfig,
   resourceType: number,
   change: ConfigChange,
   current: string | null,
@@ -135,7 +136,7 @@ function changedValue(
       return null;
     case ConfigOperation.APPEND:
     case ConfigOperation.SUBTRACT:
-      return changedList(resourceType, change, current);
+      return changedList(config, resourceType, change, current);
     default: {
       const message = `Unknown operation ${configOperation} for the config ${name}.`;
       return apiError(ErrorCode.INVALID_REQUEST, message);
@@ -144,12 +145,18 @@ function changedValue(
 }
 
 function changedList(
+  config: KafkaConfig,
   resourceType: number,
   change: ConfigChange,
   current: string | null,
 ): string | ApiError {
   const isAppend = change.configOperation === ConfigOperation.APPEND;
-  if (!isListConfig(resourceType, change.name)) {
+  // Apache Kafka's controller knows the types of only the configs of topics and brokers.
+  const knowsTypes =
+    resourceType === ConfigResourceType.TOPIC ||
+    resourceType === ConfigResourceType.BROKER ||
+    config.differsIn('changedList');
+  if (!knowsTypes || !isListConfig(resourceType, change.name)) {
     const operation = isAppend ? 'APPEND' : 'SUBTRACT';
     const message = `Can't ${operation} to key ${change.name} because its type is not LIST.`;
     return apiError(ErrorCode.INVALID_CONFIG, message);
