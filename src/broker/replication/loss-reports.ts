@@ -36,7 +36,10 @@ export class LossReports {
   /** The recreated replicas that have not reported their loss. */
   private readonly unreported: Set<Partition> = new Set();
   /** The losses that are neither reported nor repaired. */
-  private readonly suspicions: Map<Partition, Required<ShortLog>> = new Map();
+  private readonly suspicions: Map<Partition, ShortLog & { readonly leaderEpoch: number }> =
+    new Map();
+  /** The last records of the logs that have had an offset gap. A follower truncates them, and expects them to return. */
+  private readonly gapEnds: Map<Partition, StoredLoss[]> = new Map();
   private areSuspicionsStored = false;
   /** The topic id checkpoint of each log directory, once a suspected loss has needed it. */
   private topicIdFiles: Map<string, Uuid>[] | null = null;
@@ -73,10 +76,17 @@ export class LossReports {
     const topicIds = topicId === ZERO_UUID ? this.findFormerTopicIds(partition) : [topicId];
     if (topicIds.length > 0 && !topicIds.includes(partition.topicId)) return;
     this.hasSuspected ||= partition.hasReplicaHere;
+    if (loss.isAfterGap) {
+      this.addGapEnd(partition, loss.highWatermark, storedEpoch);
+      return;
+    }
+    const { log } = partition;
+    if (log !== null && log.gapStartOffset >= 0 && partition.replicaCount > 1)
+      this.addGapEnd(partition, log.logEndOffset, log.epochForOffset(log.logEndOffset - 1));
     const leaderEpoch = storedEpoch < 0 ? partition.leaderEpoch : storedEpoch;
-    const missing = partition.log?.missing;
+    const missing = log?.missing;
     if (formerEndOffset === UNKNOWN_END_OFFSET) {
-      if (partition.log?.logEndOffset === 0) this.markRecreated(partition);
+      if (log?.logEndOffset === 0) this.markRecreated(partition);
     } else if (missing !== undefined && formerEndOffset >= missing.formerEndOffset) {
       missing.noteFormerEnd(formerEndOffset);
       this.suspicions.set(partition, { ...loss, topicId: partition.topicId, leaderEpoch });
@@ -92,16 +102,32 @@ export class LossReports {
     const lost = [...this.unreported].map(({ topic, partitionIndex, topicId }) => {
       return { topic, partition: partitionIndex, topicId, ...unknown };
     });
-    return [...this.suspicions.values(), ...lost];
+    return [...this.suspicions.values(), ...lost, ...[...this.gapEnds.values()].flat()];
   }
 
-  /** Forgets the loss of a replica that has reported it, has caught up, or was removed. */
-  resolve(partition: Partition): void {
+  /** Forgets the losses of a replica that was removed. */
+  forget(partition: Partition): void {
+    this.resolve(partition);
+    if (this.gapEnds.delete(partition)) this.areSuspicionsStored = false;
+  }
+
+  /** Forgets the lost end of a replica that has reported it, has caught up, or was removed. */
+  private resolve(partition: Partition): void {
     if (this.suspicions.delete(partition)) this.areSuspicionsStored = false;
     if (!this.unreported.delete(partition)) return;
     // Startup ignores the entry of a log with records, so a broker that refills its disk need not fsync for each replica.
     if (this.unreported.size === 0 || !partition.log?.logEndOffset)
       this.areSuspicionsStored = false;
+  }
+
+  private addGapEnd(partition: Partition, endOffset: number, leaderEpoch: number): void {
+    const { topic, partitionIndex, topicId } = partition;
+    const known = this.gapEnds.get(partition) ?? [];
+    if (known.some((it) => it.highWatermark === endOffset && it.leaderEpoch === leaderEpoch))
+      return;
+    const end = { formerEndOffset: 0, highWatermark: endOffset, leaderEpoch, isAfterGap: true };
+    this.gapEnds.set(partition, [...known, { topic, partition: partitionIndex, topicId, ...end }]);
+    this.areSuspicionsStored = false;
   }
 
   private markRecreated(partition: Partition): void {
@@ -159,11 +185,30 @@ export class LossReports {
 
   /** Reports a log that has lost its end, if the replica leads with it, or has caught up without getting it back. */
   onInSync(partition: Partition, log: Log): void {
+    if (log.gapStartOffset < 0) this.checkGapEnds(partition, log);
     if (partition.leaderId === this.node.nodeId) this.checkLength(partition, log);
     this.checkReturned(partition, log);
     this.recreated.delete(partition);
     if (!this.shortLeaders.has(partition)) this.resolve(partition);
     log.missing.forgetFormerEnd();
+  }
+
+  /** Reports truncated records that have not returned. An ISR member has all of the leader's records of earlier epochs. */
+  private checkGapEnds(partition: Partition, log: Log): void {
+    const ends = this.gapEnds.get(partition);
+    if (ends === undefined) return;
+    this.gapEnds.delete(partition);
+    this.areSuspicionsStored = false;
+    for (const { highWatermark, leaderEpoch } of ends) {
+      const offset = highWatermark - 1;
+      if (leaderEpoch === partition.leaderEpoch || offset < log.logStartOffset) continue;
+      if (offset < log.logEndOffset && log.epochForOffset(offset) === leaderEpoch) continue;
+      const sentence =
+        `Broker ${this.node.nodeId} had records of ${log.topic}-${log.partition} after an offset gap, up to offset ${offset}, ` +
+        'that the leader does not have. They may have been acknowledged: read the *.unconfirmed.log files of the ' +
+        `partition in ${log.logDirectory.path} with odradek dump-log.`;
+      this.raise(partition, 'gap', 'recordsSetAside', sentence);
+    }
   }
 
   /** Does not wait for the election, because a restart before it would find new checkpoints and a new directory id. */

@@ -429,7 +429,7 @@ export class ReplicaManager {
       this.follower.forget(partition);
       if (partition.log !== null) this.logs.deleteLogOfDeletedTopic(partition.log);
       partition.log = null;
-      this.losses.resolve(partition);
+      this.losses.forget(partition);
     }
   }
 }

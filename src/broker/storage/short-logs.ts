@@ -11,8 +11,12 @@ import { parseLines, writeLines } from '../log/checkpoints.ts';
 import type { LogManager } from '../log/manager/log-manager.ts';
 import type { LogStore, SuspectedLoss } from '../log/state/log-store.ts';
 
-/** `leaderEpoch` is the partition's when the replica first restarted with the loss. Only the metadata tells it. */
-export type ShortLog = SuspectedLoss & { readonly leaderEpoch?: number };
+export type ShortLog = SuspectedLoss & {
+  /** The partition's leader epoch when the replica first restarted with the loss. Only the metadata tells it. */
+  readonly leaderEpoch?: number;
+  /** Whether the log had records after an offset gap. `highWatermark` is then their end, and `leaderEpoch` that of the last. */
+  readonly isAfterGap?: boolean;
+};
 export type StoredLoss = Omit<ShortLog, 'description'>;
 
 /** The `formerEndOffset` of a replica that was lost with its log directory. */
@@ -45,7 +49,7 @@ export function recallShortLogs(
 /** Replaces the list durably. An empty list has no file. */
 export function saveShortLogs(store: LogStore, losses: readonly StoredLoss[]): void {
   const { disk } = store;
-  const lines = losses.filter(({ formerEndOffset }) => formerEndOffset !== 0).map(lineOf);
+  const lines = losses.filter((it) => it.formerEndOffset !== 0 || it.isAfterGap).map(lineOf);
   forEachFile(store, (path, directory) => {
     if (lines.length > 0) writeLines(disk, path, lines, true);
     else if (disk.exists(path)) {
@@ -77,13 +81,17 @@ function forEachFile(store: LogStore, action: (path: string, directory: string) 
 
 function lineOf(loss: StoredLoss): string {
   const { topic, partition, topicId, formerEndOffset, highWatermark, leaderEpoch = -1 } = loss;
-  return `${topic} ${partition} ${topicId} ${formerEndOffset} ${highWatermark} ${leaderEpoch}`;
+  const line = `${topic} ${partition} ${topicId} ${formerEndOffset} ${highWatermark} ${leaderEpoch}`;
+  return loss.isAfterGap ? `${line} gap` : line;
 }
 
 function parseLine(line: string): ShortLog {
-  const [topic, partition, topicId, formerEndOffset, highWatermark, leaderEpoch] = line.split(' ');
+  const [topic, partition, topicId, formerEndOffset, highWatermark, leaderEpoch, kind] =
+    line.split(' ');
+  const isAfterGap = kind === 'gap';
   const isKnown = Number(formerEndOffset) !== UNKNOWN_END_OFFSET;
-  const which = isKnown ? `below offset ${formerEndOffset}` : 'of its former log directory';
+  const endOffset = isAfterGap ? highWatermark : formerEndOffset;
+  const which = isKnown ? `below offset ${endOffset}` : 'of its former log directory';
   return {
     topic: topic!,
     partition: Number(partition),
@@ -91,6 +99,7 @@ function parseLine(line: string): ShortLog {
     formerEndOffset: Number(formerEndOffset),
     highWatermark: Number(highWatermark),
     leaderEpoch: Number(leaderEpoch),
+    isAfterGap,
     description: `${topic}-${partition} may still lack records ${which}`,
   };
 }

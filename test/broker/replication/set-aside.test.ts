@@ -167,6 +167,39 @@ it('a follower sets aside the records after an offset gap before it copies them 
   expect([cluster.setAside(2), findingsOf(cluster, 2)]).toEqual(['e', []]);
 });
 
+it.each([
+  ['reports', 4, [expect.stringContaining('after an offset gap, up to offset 4')]],
+  ['does not report', 5, []],
+])(
+  'a follower that restarts during the repair of a gap %s its last record',
+  (_, leaderCount, findings) => {
+    const cluster = committed();
+    cluster.log(2).roll(cluster.clock.wallMs);
+    cluster.write(1, 'e');
+    for (const [nodeId, count] of [
+      [2, 1],
+      [1, leaderCount],
+    ] as const) {
+      cluster.kill(nodeId);
+      const { disk } = cluster.node(nodeId).sim;
+      disk.truncate(disk.open(logFilesIn(disk, '/data/t-0')[0]!, false), count * BATCH_BYTES);
+      cluster.node(nodeId).sim.intactEpochs = [];
+    }
+    for (const nodeId of [1, 2]) cluster.restart(nodeId);
+    cluster.runUntil(() => cluster.setAside(2) === 'e', 'the truncation');
+    const findingsAfterRestart = (): string[] => {
+      cluster.kill(2, 'power');
+      cluster.restart(2);
+      cluster.start().runUntil(() => cluster.replica(2)?.isrCount === 2, 'the full ISR');
+      cluster.runFor(100);
+      return findingsOf(cluster, 2);
+    };
+    expect(findingsAfterRestart()).toEqual(findings);
+    expect(cluster.node(2).sim.disk.exists('/data/short-log-checkpoint')).toBe(false);
+    expect(findingsAfterRestart()).toEqual([]);
+  },
+);
+
 it('routine truncations do not evict committed records from odradek.set.aside.bytes', () => {
   const cluster = committed({ 'odradek.set.aside.bytes': String(3 * BATCH_BYTES) });
   rollBack(cluster, 2);

@@ -28,16 +28,12 @@ import type { PartitionTable } from '../partition-table.ts';
 import { LostStarts, type LostStartTag } from './lost-starts.ts';
 import { type RepairTag, ReplicaRepairs } from './replica-repairs.ts';
 
-/** The last record that a follower truncated to repair a gap. */
-type LastTruncated = { readonly offset: number; readonly leaderEpoch: number };
-
 export class MissingRecords {
   readonly truncations: FollowerTruncations;
   readonly repairs: ReplicaRepairs;
   private readonly node: NodeView;
   private readonly losses: LossReports;
   private readonly lostStarts: LostStarts;
-  private readonly lastTruncated: WeakMap<Partition, LastTruncated> = new WeakMap();
 
   constructor(
     node: NodeView,
@@ -65,9 +61,7 @@ export class MissingRecords {
     this.node.logger.warn(
       `${topic}-${partitionIndex} lacks ${describeGaps(log.missing.lost)}; copying them from broker ${leaderId}.`,
     );
-    const offset = log.logEndOffset - 1;
-    this.lastTruncated.set(partition, { offset, leaderEpoch: log.epochForOffset(offset) });
-    // The leader is expected to have the records after the gap. `checkRepair` reports it if they do not return.
+    // The leader is expected to have the records after the gap. `LossReports` reports it if they do not return.
     this.truncations.truncateSync(log, log.gapStartOffset, false);
   }
 
@@ -76,8 +70,7 @@ export class MissingRecords {
     const { nodeId } = this.node;
     const { log, leaderId } = partition;
     if (log === null) {
-      this.lastTruncated.delete(partition);
-      this.losses.resolve(partition);
+      this.losses.forget(partition);
     } else if (
       partition.replicaCount === 1 &&
       log.segments.count > 1 &&
@@ -85,11 +78,7 @@ export class MissingRecords {
     )
       this.lostStarts.giveUp(partition, log, Infinity);
     if (log === null || log.isOffline || leaderId < 0) return;
-    if (log.gapStartOffset < 0) {
-      if (isr.includes(nodeId)) this.checkRepair(partition, log);
-    } else if (leaderId === nodeId) {
-      this.accept(partition, log);
-    }
+    if (log.gapStartOffset >= 0 && leaderId === nodeId) this.accept(partition, log);
     if (isr.includes(nodeId)) this.losses.onInSync(partition, log);
     if (leaderId !== nodeId) return;
     const { missing } = log;
@@ -120,23 +109,6 @@ export class MissingRecords {
     this.losses.raise(partition, 'gap', 'recordsMissing', sentence);
     reportTransactionsAcrossGaps(this.node, this.losses, partition);
     log.acceptGaps();
-  }
-
-  /** Reports truncated records that have not returned. An ISR member has all of the leader's records of earlier epochs. */
-  private checkRepair(partition: Partition, log: Log): void {
-    const last = this.lastTruncated.get(partition);
-    if (last === undefined) return;
-    this.lastTruncated.delete(partition);
-    const { offset, leaderEpoch } = last;
-    if (leaderEpoch === partition.leaderEpoch || offset < log.logStartOffset) return;
-    if (offset < log.logEndOffset && log.epochForOffset(offset) === leaderEpoch) return;
-    const { node } = this;
-    const { topic, partitionIndex } = partition;
-    const sentence =
-      `Broker ${node.nodeId} had records of ${topic}-${partitionIndex} after an offset gap, up to offset ${offset}, ` +
-      'that the leader does not have. They may have been acknowledged: read the *.unconfirmed.log files of the ' +
-      `partition in ${log.logDirectory.path} with odradek dump-log.`;
-    this.losses.raise(partition, 'gap', 'recordsSetAside', sentence);
   }
 }
 
