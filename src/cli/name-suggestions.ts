@@ -1,6 +1,6 @@
 /** Suggests the intended name if a command fails for a misspelled topic, group or topic config. */
 
-import { nearestWord } from '../base/text/nearest-word.ts';
+import { likelyName } from '../base/text/nearest-word.ts';
 import { UserError } from '../base/user-error.ts';
 import { Admin } from '../client/admin/admin.ts';
 import type { Client } from '../client/client.ts';
@@ -43,13 +43,7 @@ function findUnknownName(error: UserError): readonly [NameKind, string] | null {
 /** Returns a sentence to append to a message, or nothing if no name is similar or the names cannot be listed. */
 export async function suggestName(client: Client, kind: NameKind, name: string): Promise<string> {
   const names = await listNames(client, kind, LISTING_TIMEOUT_MS);
-  // `orders-2` is a sibling of `orders-1`, not its correct spelling. A user who deletes one must not be offered the other.
-  const stem = (text: string): string => text.replace(/\d+/g, '0');
-  const nearest = nearestWord(
-    name,
-    names.filter((it) => stem(it) !== stem(name)),
-    TYPOS_MAX,
-  );
+  const nearest = likelyName(name, names, TYPOS_MAX);
   return nearest === null ? '' : `. Did you mean ${printableText(nearest)}?`;
 }
 

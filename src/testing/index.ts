@@ -18,6 +18,7 @@ export type {
   Fault,
   FaultOptions,
   Faults,
+  ReportOptions,
   RequestFilter,
   SentRequest,
 } from './faults/types.ts';

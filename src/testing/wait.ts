@@ -14,7 +14,7 @@ export type WaitOptions = {
   readonly timeoutMs?: number;
 };
 
-/** Thrown when a test helper times out. The message says what it waited for, and what it found instead. */
+/** Thrown when a test helper times out. The message says what it waited for, what it found instead, and the possible causes. */
 export class WaitError extends Error {
   constructor(message: string) {
     // A test runner prints the message, which has the names of groups and clients.
@@ -29,6 +29,18 @@ export class NotReadyError extends Error {}
 /** The result of one poll: the awaited value, or a description of the current state. */
 export type PollResult<Thing> = { readonly found: Thing } | { readonly instead: string };
 
+/** What a failed wait asks the broker. `told` has the ids of the findings that its message already has. */
+export type CauseQuery = {
+  readonly topic?: string | undefined;
+  readonly group?: string | undefined;
+  readonly told?: readonly string[] | undefined;
+};
+
+/** Returns a line for each possible cause of a failed wait. */
+export type FindCauses = (query: CauseQuery) => Promise<readonly string[]>;
+
+/** The number of findings in the error of a wait. */
+export const WAIT_FINDINGS_MAX = 3;
 export const WAIT_OPTION_TYPES: OptionTypes<WaitOptions> = { timeoutMs: 'number' };
 export const WAIT_TIMEOUT_MS = 4000;
 /** The default timeout for creating topics with their initial records. */
@@ -65,6 +77,25 @@ export async function withinTimeout<Result>(
   });
   if (result === TIMED_OUT) throw waitError(wanted, timeoutMs, NO_RESPONSE);
   return result;
+}
+
+/** Returns the result of a wait. If it times out, its error ends with the possible causes. */
+export async function withCauses<Result>(
+  waiting: Promise<Result>,
+  findCauses: FindCauses,
+  query: CauseQuery = {},
+): Promise<Result> {
+  try {
+    return await waiting;
+  } catch (error) {
+    if (!(error instanceof WaitError)) throw error;
+    throw new WaitError(`${error.message}${causesText(await findCauses(query).catch(() => []))}`);
+  }
+}
+
+/** Returns the end of an error message or a failure report. */
+export function causesText(lines: readonly string[]): string {
+  return lines.length === 0 ? '' : ['\nPossible causes:', ...lines].join('\n  ');
 }
 
 /** Polls `look` until it finds a value. Throws a `NotReadyError` with the last state if the deadline passes first. */

@@ -98,7 +98,7 @@ it('times out requests to a Connect worker that does not respond', async () => {
   const server = createServer(() => {}).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const connector = testConnector({ url, login: null, ca: undefined }, 'orders', 1);
+  const connector = testConnector({ url, login: null, ca: undefined }, 'orders', 1, async () => []);
   const calls = [connector.status(), connector.delete(), connector.apply({}, { timeoutMs: 1 })];
   await Promise.all(calls.map((call) => expect(call).rejects.toThrow('waited 1 ms for')));
   server.close().closeAllConnections();

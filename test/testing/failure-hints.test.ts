@@ -4,8 +4,8 @@ import { createRequire } from 'node:module';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { KAFKA_INITIAL_DELAY_MS } from '../../src/broker/core/hints/client-events.ts';
-import { failureLines } from '../../src/broker/core/hints/hint-lines.ts';
 import { Hints } from '../../src/broker/core/hints/hints.ts';
+import { possibleCauses } from '../../src/broker/core/hints/possible-causes.ts';
 import { ApiKey } from '../../src/protocol/api-keys.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { startTestBroker, startTestCluster, type TestBroker } from '../../src/testing/index.ts';
@@ -43,31 +43,77 @@ async function causesOf(name: string, options: Options = {}): Promise<string[]> 
 
 it('names the error of a subscriber, although a producer with its client id has since used the topic', async () => {
   expect(await causesOf('failedSubscriberThenProducer', STRICT)).toEqual([
-    'the last response to client shop was UNKNOWN_TOPIC_OR_PARTITION, from Metadata for topic orders: ' +
-      'the topic did not exist yet. Create the topic first, for example with the option "topics"',
+    'client shop requested topic orders, which did not exist: create the topic first, for example with the option "topics"',
   ]);
   expect(await causesOf('failedSubscriberThenProducer', { ...STRICT, ...ORDERS })).toEqual([]);
 });
 
-it('does not take a partition without a leader for a missing topic', () => {
-  const hints = new Hints();
-  hints.add({
-    ...{
+it.each([
+  [
+    ApiKey.Metadata,
+    ErrorCode.LEADER_NOT_AVAILABLE,
+    /from Metadata for topic orders: There is no leader/,
+  ],
+  [
+    ApiKey.Fetch,
+    ErrorCode.OFFSET_OUT_OF_RANGE,
+    /from Fetch for topic orders: the offset lies outside the log/,
+  ],
+  [
+    ApiKey.Produce,
+    ErrorCode.UNKNOWN_PRODUCER_ID,
+    /UNKNOWN_PRODUCER_ID, from Produce for topic orders$/,
+  ],
+])(
+  'explains an error of a partition, and does not repeat its name: API %i, error %i',
+  (apiKey, errorCode, line) => {
+    const hints = new Hints();
+    hints.add({
       kind: 'error',
       clientId: 'shop',
       connection: '1',
       library: 'kafkajs',
-      apiKey: ApiKey.Metadata,
-    },
-    ...{ errorCode: ErrorCode.LEADER_NOT_AVAILABLE, topic: 'orders', partition: 2, group: null },
-    ...{ message: null, isRetriedHere: true },
+      principal: 'User:ANONYMOUS',
+      apiKey,
+      errorCode,
+      topic: 'orders',
+      partition: 2,
+      group: null,
+      message: null,
+      isRetriedHere: true,
+      isOfConsumer: false,
+    });
+    const causes = possibleCauses({
+      hints: hints.findings(null),
+      facts: null,
+      includesAudit: false,
+    });
+    expect(causes.map(({ sentence }) => sentence)).toEqual([expect.stringMatching(line)]);
+  },
+);
+
+it.each([
+  ["a producer's success", ApiKey.Produce, 'User:a', 1],
+  ["another principal's commit", ApiKey.OffsetCommit, 'User:b', 1],
+  ['its own commit', ApiKey.OffsetCommit, 'User:a', 0],
+])("counts a consumer's denial after %s with its client id", (_, apiKey, principal, count) => {
+  const hints = new Hints();
+  const sender = { clientId: 'rdkafka', library: 'librdkafka', group: null } as const;
+  hints.add({
+    ...sender,
+    kind: 'error',
+    connection: '1',
+    principal: 'User:a',
+    apiKey: ApiKey.Metadata,
+    errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+    topic: 'salaries',
+    partition: null,
+    message: null,
+    isRetriedHere: false,
+    isOfConsumer: true,
   });
-  const advice = { createTopic: () => null, setConfig: () => '', awaitConsumer: () => '' };
-  expect(failureLines(hints.findings(), advice, {})).toEqual([
-    expect.stringMatching(
-      /LEADER_NOT_AVAILABLE, from Metadata for topic orders: There is no leader/,
-    ),
-  ]);
+  hints.add({ ...sender, kind: 'success', connection: '2', principal, apiKey, topics: ['orders'] });
+  expect(hints.findings(null).errors).toHaveLength(count);
 });
 
 it("names an error with the broker's message", async () => {

@@ -22,6 +22,26 @@ export function nearestWord(
   return nearest;
 }
 
+/**
+ * Returns the intended name of a topic or group, if `name` looks like its misspelling. Names that differ only in a number
+ * or a single letter, such as `orders-1` and `orders-2`, are siblings instead.
+ */
+export function likelyName(
+  name: string,
+  names: Iterable<string>,
+  mostChanges: number,
+): string | null {
+  const stem = stemOf(name);
+  const others = [...names].filter(
+    (it) => Math.abs(it.length - name.length) <= mostChanges && stemOf(it) !== stem,
+  );
+  return nearestWord(name, others, mostChanges);
+}
+
+function stemOf(name: string): string {
+  return name.replace(/[._-]?\d+|[._-][a-zA-Z](?![a-zA-Z])|(?<=[a-z])[A-Z]$|^[a-zA-Z][._-]/g, '');
+}
+
 /** Returns the edit distance: the number of insertions, removals, replacements and swaps of adjacent characters. */
 function editDistance(a: string, b: string): number {
   let earlierRow: number[] = [];

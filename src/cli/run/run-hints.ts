@@ -1,11 +1,15 @@
-/** Collects the client events of all brokers of a run, and returns the hints that `odradek run` prints after the command. */
+/** Collects the client events of all brokers of a run, and returns the notes that `odradek run` prints after the command. */
 import { RecentItems } from '../../base/collections/recent-items.ts';
-import type { ErrorEvent } from '../../broker/core/hints/client-events.ts';
-import { type Advice, failureLines, successLines } from '../../broker/core/hints/hint-lines.ts';
 import { type HintFindings, Hints } from '../../broker/core/hints/hints.ts';
-import { formatName } from '../../broker/core/why/formatting.ts';
+import {
+  causeLines,
+  lenientFindings,
+  possibleCauses,
+} from '../../broker/core/hints/possible-causes.ts';
+import { type Advice, type Finding, renderFinding } from '../../broker/core/why/finding.ts';
+import { numberText } from '../../broker/core/why/formatting.ts';
+import type { ClusterFacts } from '../../broker/core/why/node-facts.ts';
 import type { PublishedEvent } from '../../broker/runtime/client-event-channel.ts';
-import { errorName } from '../../protocol/error-codes.ts';
 import type { RunOptions } from './run-broker.ts';
 
 /** The events of several processes may overtake each other, so at least this many wait to be sorted. */
@@ -13,19 +17,31 @@ const WAITING_EVENTS = 1000;
 /** A Testcontainers suite may start a cluster for each test. Of older ones, only the findings are kept. */
 const CLUSTERS_MAX = 20;
 const FINDINGS_MAX = 1000;
+const LENIENT_LINES_MAX = 3;
+/** A part of a name that is new in every run: a UUID, a timestamp, or a random word of letters and digits. */
+const GENERATED_PART = /\d{6}|(?=[a-f]*\d)[\da-f]{8}|\d[a-z]+\d+[a-z]|[a-z]\d+[a-z]+\d/i;
+const TOPIC_NAME = /^[\w.-]{1,249}$/;
 
 export class RunHints {
   private readonly advice: Advice;
+  private readonly hasOwnClusters: boolean;
+  private readonly includesAudit: boolean;
   private readonly waiting: PublishedEvent[] = [];
   private readonly byCluster: RecentItems<Hints> = new RecentItems(CLUSTERS_MAX);
-  private earlier: HintFindings = new Hints().findings();
+  private earlier: HintFindings = new Hints().findings(null);
 
-  constructor({ options, source }: Pick<RunOptions, 'options' | 'source'>) {
+  constructor({ options, source, audit }: Pick<RunOptions, 'options' | 'source' | 'audit'>) {
     const hasTopicOption = source === undefined && !options['compose'];
+    this.hasOwnClusters = source !== undefined;
+    this.includesAudit = audit === null;
+    // The broker has stopped when the user reads the advice, so no command can show a record.
     this.advice = {
-      createTopic: (topic) => (hasTopicOption ? `with --topic ${formatName(topic)}` : null),
+      createTopic: (topic) =>
+        hasTopicOption && TOPIC_NAME.test(topic) && !GENERATED_PART.test(topic)
+          ? `with --topic ${topic}`
+          : null,
       setConfig: (name, value) => `add --override ${name}=${value}`,
-      awaitConsumer: (firstFetch) => `produce after ${firstFetch}`,
+      useStrictMode: () => 'add --strict --short-waits',
     };
   }
 
@@ -33,19 +49,41 @@ export class RunHints {
     if (this.waiting.push(event) >= 2 * WAITING_EVENTS) this.apply(WAITING_EVENTS);
   }
 
-  successLines(): string[] {
-    return successLines(this.findings(), this.advice);
+  successNotes(): string[] {
+    const lines = this.latestLines(lenientFindings(this.findings(null), false), LENIENT_LINES_MAX);
+    return listNotes('the command passed, but may fail on Apache Kafka', lines);
   }
 
-  /** Omits the errors that one of the lines of `odradek why` explains. */
-  failureLines(whyLines: readonly string[]): string[] {
-    const isReported = (error: ErrorEvent): boolean => whyLines.some((it) => explains(it, error));
-    return failureLines(this.findings(), this.advice, { isReported });
+  /** `facts` is the state of the run's own broker, or null if it could not be asked. */
+  failureNotes(facts: ClusterFacts | null): string[] {
+    const { hasOwnClusters, includesAudit } = this;
+    const hints = this.findings(hasOwnClusters ? null : facts);
+    const causes = possibleCauses({
+      hints,
+      facts,
+      includesAudit,
+      isOfOtherCluster: hasOwnClusters,
+    });
+    return [
+      ...listNotes('the command failed. Possible causes', causeLines(causes, this.advice)),
+      ...this.latestLines(lenientFindings(hints, true), 1).map(
+        (line) => `odradek: the command may also fail on Apache Kafka: ${line}`,
+      ),
+    ];
   }
 
-  private findings(): HintFindings {
+  /** Returns a line for each of the latest findings. The last line counts the others. */
+  private latestLines(findings: readonly Finding[], count: number): string[] {
+    const lines = findings.slice(-count).map((it) => renderFinding(it, this.advice));
+    const omittedCount = findings.length - lines.length;
+    if (omittedCount > 0)
+      lines.push(`${lines.pop()} (and ${numberText(omittedCount)} more like this)`);
+    return lines;
+  }
+
+  private findings(facts: ClusterFacts | null): HintFindings {
     this.apply(this.waiting.length);
-    return [...this.byCluster.values()].reduce(withFindingsOf, this.earlier);
+    return [...this.byCluster.values()].map((it) => it.findings(facts)).reduce(merge, this.earlier);
   }
 
   private apply(count: number): void {
@@ -53,27 +91,28 @@ export class RunHints {
     for (const { cluster, clientEvent } of this.waiting.splice(0, count)) {
       const hints = this.byCluster.find(cluster) ?? new Hints();
       const evicted = this.byCluster.put(cluster, hints);
-      if (evicted !== undefined) this.earlier = withFindingsOf(this.earlier, evicted);
+      if (evicted !== undefined) this.earlier = merge(this.earlier, evicted.findings(null));
       hints.add(clientEvent);
     }
   }
 }
 
-function withFindingsOf(earlier: HintFindings, hints: Hints): HintFindings {
-  const later = hints.findings();
-  return {
-    lenientCalls: [...earlier.lenientCalls, ...later.lenientCalls].slice(-FINDINGS_MAX),
-    errors: [...earlier.errors, ...later.errors].slice(-FINDINGS_MAX),
-    skips: [...earlier.skips, ...later.skips].slice(-FINDINGS_MAX),
-    lateMembers: [...earlier.lateMembers, ...later.lateMembers].slice(-FINDINGS_MAX),
-  };
+function listNotes(title: string, lines: readonly string[]): string[] {
+  return lines.length === 0 ? [] : [[`odradek: ${title}:`, ...lines].join('\n  ')];
 }
 
-function explains(line: string, { clientId, errorCode, topic, group }: ErrorEvent): boolean {
-  const name = errorName(errorCode);
-  if (clientId !== '' && !line.startsWith(formatName(clientId))) return false;
-  if (name === 'SASL_AUTHENTICATION_FAILED') return line.includes('was rejected by listener');
-  if (name.endsWith('AUTHORIZATION_FAILED'))
-    return line.includes('is not authorized') && line.includes(topic ?? group ?? '');
-  return line.includes(`[${name}]`) && line.includes(topic ?? '');
+function merge(earlier: HintFindings, later: HintFindings): HintFindings {
+  const both = <Item>(first: readonly Item[], second: readonly Item[]): Item[] => [
+    ...first.slice(-FINDINGS_MAX),
+    ...second,
+  ];
+  return {
+    ...later,
+    lenientCalls: both(earlier.lenientCalls, later.lenientCalls),
+    errors: both(earlier.errors, later.errors),
+    skips: both(earlier.skips, later.skips),
+    lateMembers: both(earlier.lateMembers, later.lateMembers),
+    misspellings: both(earlier.misspellings, later.misspellings),
+    uncommitted: both(earlier.uncommitted, later.uncommitted),
+  };
 }

@@ -1,5 +1,6 @@
 /** `odradek run`: starts a broker, runs a command against it, stops the broker, and exits as the command did. */
 import { messageOf } from '../../base/error-message.ts';
+import type { ClusterFacts } from '../../broker/core/why/node-facts.ts';
 import { subscribeToClientEvents } from '../../broker/runtime/client-event-channel.ts';
 import { waitAtMost } from '../../platform/timers.ts';
 import { type CommandRun, runCommand } from '../../testing/run/command-run.ts';
@@ -50,16 +51,11 @@ export async function runWithBroker(
   const hasFailed = status !== 0 && !TERMINATION_SIGNALS.includes(status);
   const hasDied = !broker.isRunning;
   if (hasDied) printNote(`odradek: the broker exited before the command (${await broker.ended})`);
-  const stuck = hasFailed && !hasDied ? await diagnose(started.connection, audit !== null) : [];
+  const facts = hasFailed && !hasDied ? await diagnose(started.connection) : null;
   // The broker's last events have arrived once it has exited.
   await broker.stop();
-  if (hasFailed)
-    printList('the command failed, and the broker reports', [
-      ...stuck,
-      ...hints.failureLines(stuck),
-    ]);
-  else if (status === 0)
-    printList('the command passed, but may fail on Apache Kafka', hints.successLines());
+  if (hasFailed) for (const note of hints.failureNotes(facts)) printNote(note);
+  else if (status === 0) for (const note of hints.successNotes()) printNote(note);
   const isUsed = source === undefined || broker.hasServedClient;
   const log = broker.logWithoutStartupWarnings();
   if (((hasFailed && isUsed) || hasDied) && log !== '') {
@@ -110,20 +106,14 @@ async function report(
   );
 }
 
-/** Returns what `odradek why` finds. It never rejects, so that the command's own failure stays the result. */
-async function diagnose(connection: ConnectionOptions, omitsAudit: boolean): Promise<string[]> {
+/** Returns the broker's state. It never rejects, so that the command's own failure stays the result. */
+async function diagnose(connection: ConnectionOptions): Promise<ClusterFacts | null> {
   try {
-    const lines = import('../why/why.ts').then(({ findStuck }) =>
-      findStuck(connection, omitsAudit),
-    );
-    if (!(await waitAtMost(lines, DIAGNOSIS_TIMEOUT_MS))) throw new Error('it does not respond');
-    return await lines;
+    const facts = import('../why/why-sources.ts').then(({ readFacts }) => readFacts(connection));
+    if (!(await waitAtMost(facts, DIAGNOSIS_TIMEOUT_MS))) throw new Error('it does not respond');
+    return await facts;
   } catch (error) {
     printNote(`odradek: cannot ask the broker why the command failed: ${messageOf(error)}`);
-    return [];
+    return null;
   }
-}
-
-function printList(title: string, lines: readonly string[]): void {
-  if (lines.length > 0) printNote([`odradek: ${title}:`, ...lines].join('\n  '));
 }

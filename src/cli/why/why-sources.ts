@@ -46,8 +46,17 @@ const ADMIN_TIMEOUT_MS = 20_000;
 export async function askBrokers(
   name: string | undefined,
   options: ConnectionOptions,
-  findingsOf: (all: readonly Explanation[], facts: ClusterFacts) => Explanation[] = currentFindings,
 ): Promise<WhyAnswer> {
+  const facts = await readFacts(options);
+  const all = explainAll(facts);
+  const found = name === undefined ? currentFindings(all) : explanationsAbout(all, name);
+  const explanations = found.slice(0, EXPLANATIONS_MAX);
+  const unasked = facts.missing.map((it) => unaskedBroker(it).sentence);
+  return { explanations, omittedCount: found.length - explanations.length, unasked };
+}
+
+/** Returns the state of all brokers. Rejects if none of them reports it. */
+export async function readFacts(options: ConnectionOptions): Promise<ClusterFacts> {
   const settings = { ...clientOptions(options, process.env), clientId: DIAGNOSTICS_CLIENT_ID };
   const client = new Client(settings);
   try {
@@ -56,18 +65,15 @@ export async function askBrokers(
       gatherFacts(client, brokers),
       readQuorum(new Client(settings)),
     ]);
-    const unasked = facts.missing.map((it) => unaskedBroker(it).sentence);
     if (facts.nodes.length === 0) {
+      const unasked = facts.missing.map((it) => unaskedBroker(it).sentence);
       const isForeign = facts.missing.some(({ error }) => error === NOT_ODRADEK);
       const advice = isForeign
         ? ['For any Kafka cluster, odradek console finds lag that does not move']
         : [];
       throw new UserError([...unasked, ...advice].join('\n'));
     }
-    const all = explainAll({ ...(await withUnreadRecords(client, facts)), ...quorum });
-    const found = name === undefined ? findingsOf(all, facts) : explanationsAbout(all, name);
-    const explanations = found.slice(0, EXPLANATIONS_MAX);
-    return { explanations, omittedCount: found.length - explanations.length, unasked };
+    return { ...(await withUnreadRecords(client, facts)), ...quorum };
   } finally {
     await client.close();
   }
@@ -147,7 +153,8 @@ async function askAdminServer(
     const response = await fetchFromAdmin(admin, `/inspect/why?${query}`, { headers, signal });
     const { status } = response;
     const text = await response.text();
-    const isUnknownName = status === 404 && text.includes('or transaction named');
+    // The response for an unknown route has no list of unasked brokers.
+    const isUnknownName = status === 404 && parseAdminBody(text, 'unasked') !== null;
     if (status === 200 || isUnknownName) {
       const body = parseAdminBody<WhyResponse>(text, isUnknownName ? 'error' : 'explanations');
       return body ?? describeForeignResponse(admin, status);

@@ -1,13 +1,11 @@
 /** Implements `odradek why`: asks the brokers, directly or through admin servers, and prints the explanations. */
 import { UserError } from '../../base/user-error.ts';
-import type { Explanation, Reason } from '../../broker/core/why/explanation.ts';
-import {
-  failureFindings,
-  withoutRepeats,
-  withoutTeardown,
-} from '../../broker/core/why/findings.ts';
+import type { Explanation } from '../../broker/core/why/explanation.ts';
+import { type Advice, type RecordPlace, renderFinding } from '../../broker/core/why/finding.ts';
+import { withoutRepeats } from '../../broker/core/why/findings.ts';
 import { formatCount } from '../../broker/core/why/formatting.ts';
 import { UnavailableError } from '../../client/kafka-error.ts';
+import { localWord, pathWord } from '../../platform/process/shell-word.ts';
 import { askForServices, type BrokerServices, chooseUrl } from '../broker-services.ts';
 import { type ConnectionOptions, findBootstrapServers } from '../client-options.ts';
 import { findProjectBroker, isBrokerAmbiguous } from '../default-broker.ts';
@@ -36,7 +34,8 @@ export async function printWhy(name: string | undefined, options: WhyOptions): P
     for (const sentence of unasked) printNote(`odradek: ${sentence}`);
     return;
   }
-  const lines = linesOf(withoutRepeats(explanations), name, options);
+  const advice: Advice = { showRecord: (record) => consumeCommand(record, options) };
+  const lines = linesOf(withoutRepeats(explanations), name, advice);
   if (lines.length === 0) {
     lines.push(
       unasked.length === 0 ? 'nothing is stuck' : 'nothing is stuck on the brokers that were asked',
@@ -46,27 +45,6 @@ export async function printWhy(name: string | undefined, options: WhyOptions): P
   if (omittedCount > 0) {
     printLine(`and ${formatCount(omittedCount, 'other')}: specify a group, client or topic`);
   }
-}
-
-/** Returns a line for each reason that may explain why a command has failed. */
-export async function findStuck(
-  options: ConnectionOptions,
-  omitsAudit: boolean,
-): Promise<string[]> {
-  const isWanted = ({ cause }: Reason): boolean =>
-    !omitsAudit || (cause !== 'auditLoss' && cause !== 'auditRisk');
-  const answer = await askBrokers(undefined, options, (all, { nodes }) =>
-    failureFindings(
-      withoutTeardown(
-        all,
-        nodes.flatMap(({ groups }) => groups),
-      ),
-    ),
-  );
-  const explanations = answer.explanations
-    .map((it) => ({ ...it, reasons: it.reasons.filter(isWanted) }))
-    .filter(({ reasons }) => reasons.length > 0);
-  return [...new Set(linesOf(withoutRepeats(explanations), undefined, {}))];
 }
 
 /** Chooses whom to ask. The default admin port may be another project's, so it is tried only if the broker does not respond. */
@@ -116,20 +94,35 @@ function findBroker(options: ConnectionOptions): Promise<BrokerServices | null> 
 function linesOf(
   found: readonly Explanation[],
   name: string | undefined,
-  options: ConnectionOptions,
+  advice: Advice,
 ): string[] {
   const isKnown = found.some((it) => it.name === name);
   const lines = found.flatMap((it) => {
-    if (it.reasons.length > 0) return it.reasons.map((reason) => lineOf(reason, options));
+    if (it.reasons.length > 0) return it.reasons.map((reason) => renderFinding(reason, advice));
     return it.name === name ? [it.sentence] : [];
   });
   return lines.length > 0 || isKnown ? lines : found.map(({ sentence }) => sentence);
 }
 
-/** The command that shows a record names the same brokers, or it would read another cluster's record. */
-function lineOf({ sentence, record }: Reason, { bootstrapServer }: ConnectionOptions): string {
-  if (record === undefined) return sentence;
-  const { topic, partition, offset } = record;
-  const brokers = bootstrapServer === undefined ? '' : ` -b ${bootstrapServer}`;
-  return `${sentence}\n  show the record: odradek consume ${topic} -p ${partition} -o ${offset} -n 1${brokers}`;
+/** Returns a command that reads the record from the same cluster with the same credentials, or null if none does. */
+function consumeCommand(
+  { topic, partition, offset }: RecordPlace,
+  options: WhyOptions,
+): string | null {
+  const { bootstrapServer, commandConfig, user, tls, tlsCa, isAdminGiven } = options;
+  const hasBrokers =
+    (bootstrapServer ?? commandConfig ?? findBootstrapServers(process.env)) !== undefined;
+  // The default broker may belong to another cluster than the admin server, and a password must not be printed.
+  if ((isAdminGiven && !hasBrokers) || user?.includes(':')) return null;
+  const words = [
+    `-p ${partition} -o ${offset} -n 1`,
+    bootstrapServer && `-b ${localWord(bootstrapServer)}`,
+    commandConfig && `--command-config ${pathWord(commandConfig)}`,
+    user && `--user ${localWord(user)}`,
+    tls && '--tls',
+    tlsCa && `--tls-ca ${pathWord(tlsCa)}`,
+  ]
+    .filter(Boolean)
+    .join(' ');
+  return `odradek consume ${topic.startsWith('-') ? `${words} -- ${topic}` : `${topic} ${words}`}`;
 }

@@ -1,5 +1,6 @@
 /** Derives the console's findings from a sample: the brokers' own explanations, and what the standard APIs show. */
 
+import { ClusterView } from '../../broker/core/why/cluster-view.ts';
 import type { Explanation } from '../../broker/core/why/explanation.ts';
 import { currentFindings } from '../../broker/core/why/findings.ts';
 import {
@@ -7,8 +8,8 @@ import {
   formatList,
   formatName,
   formatPartition,
-  numberText,
 } from '../../broker/core/why/formatting.ts';
+import { recordAt } from '../../broker/core/why/partition-reasons.ts';
 import { unaskedBroker } from '../../broker/core/why/why-broker.ts';
 import { NOT_ODRADEK } from '../../services/cluster-facts.ts';
 import type { Finding, FindingReason, Health } from './overview-types.ts';
@@ -33,7 +34,7 @@ export function findingsOf(
   const explained: Finding[] = currentFindings(explanations);
   const blocked = new Set(explained.filter(isBlocking).map(keyOf));
   const derived = [
-    ...stallFindings(stalls),
+    ...stallFindings(sample, stalls),
     ...offlineFindings(sample),
     ...connectorFindings(sample),
   ].filter((it) => !blocked.has(keyOf(it)));
@@ -84,7 +85,9 @@ function finding(
   return [{ kind, name, sentence: first.sentence, reasons: reasons.slice(0, REASONS_MAX), about }];
 }
 
-function stallFindings(stalls: readonly Stall[]): Finding[] {
+function stallFindings({ facts }: Sample, stalls: readonly Stall[]): Finding[] {
+  if (stalls.length === 0) return [];
+  const view = new ClusterView(facts.nodes);
   const byGroup = new Map<string, Stall[]>();
   for (const stall of stalls) {
     if (!byGroup.has(stall.groupId)) byGroup.set(stall.groupId, []);
@@ -94,8 +97,8 @@ function stallFindings(stalls: readonly Stall[]): Finding[] {
     const reasons = ofGroup.map(({ topic, partition, offset, lastedMs }): FindingReason => {
       const sentence =
         `${formatName(groupId)} has lag on ${formatPartition(topic, partition)}, but its committed offset has ` +
-        `stayed at ${numberText(offset)} for at least ${durationText(lastedMs)}`;
-      return { cause: 'lagNotMoving', sentence, record: { topic, partition, offset } };
+        `stayed at ${offset} for at least ${durationText(lastedMs)}`;
+      return { cause: 'lagNotMoving', sentence, ...recordAt(view, { topic, partition, offset }) };
     });
     return finding('group', groupId, reasons, [...new Set(ofGroup.map(({ topic }) => topic))]);
   });

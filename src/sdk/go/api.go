@@ -46,6 +46,9 @@ func (s *Server) send(method, address string, body, result any) error {
 		return err
 	}
 	defer response.Body.Close()
+	if response.StatusCode == http.StatusRequestTimeout {
+		s.hasTimedOut.Store(true)
+	}
 	if response.StatusCode >= http.StatusMultipleChoices {
 		return errorOf(response)
 	}

@@ -56,7 +56,8 @@ func (s *Server) For(t testing.TB) *Kafka {
 	t.Cleanup(func() {
 		t.Helper()
 		if t.Failed() {
-			t.Log("odradektest: " + s.Report())
+			// A wait that has timed out has logged its possible causes.
+			t.Log("odradektest: " + s.report(s.hasTimedOut.Swap(false)))
 		}
 	})
 	return &Kafka{Server: s, t: t, timeout: s.timeout}
@@ -71,10 +72,18 @@ func (k *Kafka) Within(timeout time.Duration) *Kafka {
 	return &view
 }
 
-// Report returns the recent client requests, the pending ones, and the end of the broker's log.
+// Report returns the recent client requests, the pending ones, the possible causes, and the end of the broker's log.
 func (s *Server) Report() string {
+	return s.report(false)
+}
+
+func (s *Server) report(newCausesOnly bool) string {
+	query := url.Values{}
+	if newCausesOnly {
+		query.Set("newCausesOnly", "true")
+	}
 	var response struct{ Report string }
-	if err := s.call(http.MethodGet, "report", nil, nil, &response); err != nil {
+	if err := s.call(http.MethodGet, "report", query, nil, &response); err != nil {
 		response.Report = "The report is not available: " + err.Error()
 	}
 	if log := s.backend.log(); log != "" {

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -45,6 +46,8 @@ type Server struct {
 	timeout time.Duration
 	client  *http.Client
 	backend backend
+	// hasTimedOut is set from a failed wait until the report of its test.
+	hasTimedOut atomic.Bool
 }
 
 // backend is a broker in a host, or in a process of its own.

@@ -14,11 +14,16 @@ export async function fetchAudit(api: TestingClient, options: AuditOptions): Pro
   });
 }
 
-export function remoteGroupInspector(api: TestingClient): GroupInspector {
+/** `name` is the part that all topics and groups of one test have in their names. */
+export function remoteGroupInspector(api: TestingClient, name: string): GroupInspector {
   return {
-    why: async (name) => {
+    why: async (group) => {
       const signal = AbortSignal.timeout(EXPLANATION_TIMEOUT_MS);
-      return (await api.call('GET /inspect/why', { query: { name }, signal })).explanations;
+      return (await api.call('GET /inspect/why', { query: { name: group }, signal })).explanations;
+    },
+    causes: async (query) => {
+      const signal = AbortSignal.timeout(EXPLANATION_TIMEOUT_MS);
+      return (await api.call('POST /testing/causes', { body: { ...query, name }, signal })).hints;
     },
     positions: (group) => api.call('GET /testing/positions', { query: { group } }),
     noteReady: (group) => api.call('POST /testing/positions', { query: { group } }),

@@ -8,7 +8,7 @@ import type { KillState } from '../chaos/application/kill-worker.ts';
 import type { ConnectorStatus } from '../connect/connect-types.ts';
 import type { PendingRequest } from '../faults/failure-report.ts';
 import type { ListedFault } from '../faults/faults.ts';
-import type { FaultOptions, RequestFilter, SentRequest } from '../faults/types.ts';
+import type { FaultOptions, ReportOptions, RequestFilter, SentRequest } from '../faults/types.ts';
 import type { GroupPositions } from '../groups/group-inspector.ts';
 import type { GroupMember, GroupOffset, ReadyOptions } from '../groups/group-types.ts';
 import type { SnapshotManifest } from '../snapshot-manifest.ts';
@@ -21,7 +21,7 @@ import type { FaultForm } from '../verdict/faults/fault-form.ts';
 import type { ChaosFault } from '../verdict/faults/fault-text.ts';
 import type { AuditReport } from '../verdict/findings/report-types.ts';
 import type { Traffic, UsualWriter } from '../verdict/model/traffic.ts';
-import type { WaitOptions } from '../wait.ts';
+import type { CauseQuery, WaitOptions } from '../wait.ts';
 
 /** A route that returns a JSON object. */
 type Json<Result, Query = never, Body = never> = {
@@ -79,7 +79,12 @@ export const ROUTES = {
   'DELETE /testing/requests': {} as Action,
   'GET /testing/report': { field: 'report' } as Json<
     { report: string; hints: readonly string[] },
-    { name: string }
+    ReportOptions & { name: string }
+  >,
+  'POST /testing/causes': { field: 'hints' } as Json<
+    { hints: readonly string[] },
+    never,
+    CauseQuery & { name?: string }
   >,
 
   'GET /testing/audit': { field: 'losses' } as Json<AuditReport, { accept: string }>,

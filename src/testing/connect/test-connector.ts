@@ -4,10 +4,12 @@ import type { EmbeddedConnect } from '../../connect/start/embedded-connect.ts';
 import { sendJsonRequest } from '../../http/service-client.ts';
 import { checkOptions } from '../../start/option-validation.ts';
 import {
+  type FindCauses,
   SEED_TIMEOUT_MS,
   WAIT_OPTION_TYPES,
   type WaitOptions,
   waitFor,
+  withCauses,
   withinTimeout,
 } from '../wait.ts';
 import type { ConnectorStatus, TestConnector } from './connect-types.ts';
@@ -20,6 +22,7 @@ export function testConnector(
   connect: ConnectAddress | null,
   name: string,
   defaultTimeoutMs: number,
+  findCauses: FindCauses,
 ): TestConnector {
   if (connect === null) throw new Error('Connect is not running: set the connect option');
   if (typeof name !== 'string' || name === '')
@@ -53,7 +56,7 @@ export function testConnector(
     },
     async ready(options = {}) {
       checkOptions('ready', options, WAIT_OPTION_TYPES);
-      return waitFor(
+      const waiting = waitFor<ConnectorStatus>(
         `connector ${name} to run`,
         options.timeoutMs ?? defaultTimeoutMs,
         async () => {
@@ -70,6 +73,7 @@ export function testConnector(
           return { instead: parts.map(({ what, state }) => `${what} is ${state}`).join(', ') };
         },
       );
+      return withCauses(waiting, findCauses);
     },
   };
 }

@@ -68,6 +68,7 @@ export function newTestTarget(
   { services, security, spec }: NodeContext,
   { view, ...controls }: Controls & { view(): ReachableProcess },
 ): TestTarget {
+  controls.faults.causes.processes = controls.running;
   return {
     ...controls,
     get view() {
@@ -84,7 +85,7 @@ export function newTestTarget(
     restore: (snapshot) =>
       services.withoutConnect(async () => {
         await keepProcessAlive(controls.restore(snapshot));
-        controls.faults.hints.reset();
+        controls.faults.causes.reset();
         controls.faults.positions.onRestore();
       }),
   };

@@ -2,12 +2,11 @@
 
 import { excerpt } from '../../base/text/excerpt.ts';
 import { withoutCommands } from '../../base/text/workflow-commands.ts';
-import { type Advice, failureLines } from '../../broker/core/hints/hint-lines.ts';
-import type { Hints } from '../../broker/core/hints/hints.ts';
 import { openRequests } from '../../broker/inspect/open-requests.ts';
 import type { ProcessView } from '../../broker/inspect/process-view.ts';
 import type { Parts } from '../../broker/parts.ts';
 import { isBookkeeping } from '../../protocol/client-kind.ts';
+import { causesText } from '../wait.ts';
 import type { SentRequest } from './types.ts';
 
 /** A pending request, in the form that `/inspect/tickets` also returns. */
@@ -23,13 +22,6 @@ const LINE_COLUMNS_MAX = 160;
 /** Fields that the report omits. Deadlines are in the broker's monotonic time, and a request's age is more useful. */
 const OMITTED_FIELDS: ReadonlySet<string> = new Set(['kind', 'deadlineMs', 'dueInMs', 'replicaId']);
 
-/** Every language's library shows this text, so it names options without the syntax of one. */
-const LIBRARY_ADVICE: Advice = {
-  createTopic: () => 'with the option "topics"',
-  setConfig: (name, value) => `set ${name}=${value} in the option "config"`,
-  awaitConsumer: () => "wait for the group's ready() before producing",
-};
-
 /** Returns the failure report of the brokers in this process. */
 export function reportOf(
   requests: readonly SentRequest[],
@@ -44,13 +36,6 @@ export function reportOf(
     waiting.sort((a, b) => b.ageMs - a.ageMs),
     hints,
   );
-}
-
-/** Returns the hints of a failure report. With `name`, only those about a topic or group whose name contains it. */
-export function hintLines(hints: Hints, name: string = ''): string[] {
-  const isWanted = (names: readonly string[]): boolean =>
-    name === '' || names.some((it) => it.includes(name));
-  return failureLines(hints.findings(), LIBRARY_ADVICE, { isWanted });
 }
 
 export function pendingRequestsOf(broker: Parts, nowMs: number): PendingRequest[] {
@@ -89,9 +74,8 @@ export function reportText(
     ...bounded(sent, -LINES_MAX),
     held.length === 0 ? 'No pending requests.' : 'Pending requests, oldest first:',
     ...bounded(held, LINES_MAX),
-    ...(hints.length === 0 ? [] : ['Possible causes:', ...hints.map((it) => `  ${it}`)]),
   ];
-  return withoutCommands(lines.join('\n'));
+  return withoutCommands(`${lines.join('\n')}${causesText(hints)}`);
 }
 
 /**

@@ -3,18 +3,18 @@
 import type { KafkaConfig } from '../../broker/core/config/kafka-config.ts';
 import { usesTieredStorage } from '../../broker/core/config/tiered-storage-config.ts';
 import type { ClientEventListener } from '../../broker/core/hints/client-events.ts';
-import { Hints } from '../../broker/core/hints/hints.ts';
 import type { FaultPort } from '../../broker/server/fault-port.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';
 import { checkOptions, type OptionTypes } from '../../start/option-validation.ts';
 import { TestAudit } from '../audit/test-audit.ts';
 import { PositionTracker } from '../groups/position-tracker.ts';
-import { checkCount, WAIT_TIMEOUT_MS, waitFor } from '../wait.ts';
+import { checkCount, WAIT_TIMEOUT_MS, waitFor, withCauses } from '../wait.ts';
 import { BrokerFaults } from './broker-faults.ts';
 import { DiskFaultInjector } from './disk-faults.ts';
 import { ClusterEvents } from './events/cluster-events.ts';
 import { EventFaults } from './events/event-faults.ts';
 import { Triggers } from './events/triggers.ts';
+import { FailureCauses } from './failure-causes.ts';
 import { checkFields, FaultError, REQUEST_FIELDS } from './fault-fields.ts';
 import { checkFault } from './fault-options.ts';
 import { FaultRule, UNLISTED_ID } from './fault-rule.ts';
@@ -49,8 +49,7 @@ export class TestFaults implements Faults {
   readonly triggers: Triggers = new Triggers(this.events);
   private readonly eventFaults: EventFaults;
   readonly audit: TestAudit = new TestAudit();
-  /** The likely causes of a failure, for the report. */
-  readonly hints: Hints = new Hints();
+  readonly causes: FailureCauses = new FailureCauses();
   private readonly isInMemory: boolean;
   readonly sent: RequestLog;
   private readonly timeoutMs: number;
@@ -97,7 +96,7 @@ export class TestFaults implements Faults {
     return {
       newFaultPort: () => this.newPort(config.nodeId),
       storeFaults: this.tier,
-      onClientEvent: (event) => this.hints.add(event),
+      onClientEvent: (event) => this.causes.add(event),
     };
   }
 
@@ -210,11 +209,13 @@ export class TestFaults implements Faults {
     if (count > times)
       throw new FaultError(`cannot wait for ${count} hits: the fault has times: ${times}`);
     const wanted = `${count} ${count === 1 ? 'hit' : 'hits'} of ${JSON.stringify(rule.options)}`;
-    return waitFor(wanted, timeoutMs, async () => {
+    const waiting = waitFor(wanted, timeoutMs, async () => {
       if (rule.hitCount >= count || isRemoved()) return { found: undefined };
       if (rule.failure !== null) throw new FaultError(rule.failure);
       return { instead: this.describeSent(rule) };
     });
+    const { topic, group } = rule.options;
+    return withCauses(waiting, async (query) => this.causes.waitLines(query), { topic, group });
   }
 
   requests(filter: unknown = {}): SentRequest[] {
@@ -240,7 +241,7 @@ export class TestFaults implements Faults {
 
   clearRequests(): void {
     this.sent.clear();
-    this.hints.clearFindings();
+    this.causes.clear();
   }
 
   /**

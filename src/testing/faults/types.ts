@@ -170,3 +170,9 @@ export type SentRequest = {
   /** The number of records in a Produce request. Undefined for other APIs. */
   readonly recordCount?: number;
 };
+
+/** The options of `report`. */
+export type ReportOptions = {
+  /** Omits the possible causes that the error of the last failed wait has named. Default: false. */
+  readonly newCausesOnly?: boolean | undefined;
+};

@@ -1,6 +1,8 @@
 /** Asks the brokers why a group is stuck. The explanation is appended to the timeout error of a group helper. */
 
 import { TRANSACTION_STATE_TOPIC_NAME } from '../../base/internal-topics.ts';
+import { idOf, namedReasons } from '../../broker/core/hints/possible-causes.ts';
+import { renderFinding } from '../../broker/core/why/finding.ts';
 import type { ProcessView } from '../../broker/inspect/process-view.ts';
 import {
   type Explanation,
@@ -10,12 +12,10 @@ import {
 } from '../../broker/inspect/why.ts';
 import type { Client } from '../../client/client.ts';
 import { withUnreadRecords } from '../../services/unread-records.ts';
-import { CLIENT_ID } from '../client-id.ts';
+import { causesText, type FindCauses, WAIT_FINDINGS_MAX } from '../wait.ts';
 
 /** Returns the explanations for a group and for its related clients, topics and transactions. `client` counts markers. */
-export type ExplainGroup = (groupId: string, client: Client) => Promise<readonly Explanation[]>;
-
-const SENTENCES_MAX = 3;
+export type ExplainGroup = (groupId: string, client?: Client) => Promise<readonly Explanation[]>;
 
 /** Returns a function that asks the brokers in this process why a group is stuck. */
 export function localGroupExplainer(processes: () => Iterable<ProcessView>): ExplainGroup {
@@ -27,26 +27,28 @@ export function localGroupExplainer(processes: () => Iterable<ProcessView>): Exp
       it.broker?.image.topicsByName.has(TRANSACTION_STATE_TOPIC_NAME),
     );
     const gathered = { nodes, missing: [] };
-    const facts = hasMarkers ? await withUnreadRecords(client, gathered) : gathered;
+    const facts = hasMarkers && client ? await withUnreadRecords(client, gathered) : gathered;
     return explanationsAbout(explainAll(facts), groupId);
   };
 }
 
 /**
- * Returns the reasons why a group is stuck, as a suffix for an error message. The suffix is empty if no reason is known
- * or no broker can be reached.
+ * Returns the end of a timeout error: why the group is stuck, and the broker's possible causes. It is empty if nothing is
+ * known or no broker can be reached.
  */
 export async function reasonsOf(
-  why: ExplainGroup,
-  groupId: string,
+  { why, causes }: { readonly why: ExplainGroup; readonly causes: FindCauses },
+  group: string,
   client: Client,
 ): Promise<string> {
-  const explanations = await why(groupId, client).catch(() => []);
-  const own = explanations.filter(({ kind, name }) => kind === 'group' && name === groupId);
-  const others = explanations.filter(({ name }) => name !== CLIENT_ID);
-  const reasons = (own.some((it) => it.reasons.length > 0) ? own : others).flatMap(
-    (it) => it.reasons,
-  );
-  const sentences = [...new Set(reasons.map(({ sentence }) => sentence))].slice(0, SENTENCES_MAX);
-  return sentences.length === 0 ? '' : `. Why: ${sentences.join('; ')}`;
+  const explanations = await why(group, client).catch(() => []);
+  const reasons = explanations
+    .filter(({ kind, name }) => kind === 'group' && name === group)
+    .flatMap(namedReasons)
+    // The possible causes also know the likely name of a missing topic.
+    .filter(({ remedy }) => remedy?.kind !== 'createTopic');
+  const told = reasons.slice(0, WAIT_FINDINGS_MAX - 1).map(idOf);
+  const lines = await causes({ group, told }).catch(() => []);
+  const own = reasons.slice(0, WAIT_FINDINGS_MAX - lines.length).map((it) => renderFinding(it, {}));
+  return `${own.length === 0 ? '' : `. Why: ${own.join('; ')}`}${causesText(lines)}`;
 }

@@ -1,6 +1,7 @@
 /** What the brokers know about a group but do not report over the Kafka protocol. */
 import type { ProcessView } from '../../broker/inspect/process-view.ts';
 import { topicPartitionKey } from '../../client/partition-offsets.ts';
+import type { FindCauses } from '../wait.ts';
 import { type ExplainGroup, localGroupExplainer } from './explain-group.ts';
 import type { GroupMember } from './group-types.ts';
 import type { GroupView } from './group-view.ts';
@@ -15,6 +16,7 @@ export type GroupPositions = {
 
 export type GroupInspector = {
   readonly why: ExplainGroup;
+  readonly causes: FindCauses;
   readonly positions: (groupId: string) => Promise<GroupPositions>;
   /** Tells the brokers that `ready` returns, so that they warn if a member still skips a later record. */
   readonly noteReady: (groupId: string) => Promise<void>;
@@ -24,9 +26,11 @@ export type GroupInspector = {
 export function localGroupInspector(
   processes: () => readonly ProcessView[],
   tracker: PositionTracker,
+  causes: FindCauses,
 ): GroupInspector {
   return {
     why: localGroupExplainer(processes),
+    causes,
     positions: async (groupId) => ({
       members: tracker.membersOf(groupId),
       sharePartitions: processes()

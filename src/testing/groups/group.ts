@@ -49,7 +49,7 @@ export function testGroup(
     const lookAtGroup = tolerateOutages(client, async (deadline) => {
       return look(await viewGroup(client, groupId), deadline);
     });
-    return waitFor(wanted, timeoutMs, lookAtGroup, () => reasonsOf(insight.why, groupId, client));
+    return waitFor(wanted, timeoutMs, lookAtGroup, () => reasonsOf(insight, groupId, client));
   };
   return {
     ready: async (options = {}) => {

@@ -94,8 +94,8 @@ export async function startHostedBroker<Values extends TopicValues = TopicValues
       }),
     clearAudit: () => api.call('DELETE /testing/audit'),
     cutPower: () => api.call('POST /testing/power-cut'),
-    report: () =>
-      api.call('GET /testing/report').then(
+    report: (query) =>
+      api.call('GET /testing/report', { query }).then(
         ({ report }) => (log() === '' ? report : `${report}\nBroker log:\n${log()}`),
         (error: Error) => error.message,
       ),

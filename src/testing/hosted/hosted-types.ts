@@ -4,7 +4,13 @@ import type { ConfigOptions } from '../../start/node-properties.ts';
 import type { BrokerTls } from '../../start/security/broker-tls.ts';
 import type { ClientSettings } from '../../start/security/client-settings.ts';
 import type { TestConnectOptions, TestConnector } from '../connect/connect-types.ts';
-import type { FaultOptions, HitOptions, RequestFilter, SentRequest } from '../faults/types.ts';
+import type {
+  FaultOptions,
+  HitOptions,
+  ReportOptions,
+  RequestFilter,
+  SentRequest,
+} from '../faults/types.ts';
 import type { Snapshot } from '../snapshot-type.ts';
 import type { TestTime } from '../time/time-types.ts';
 import type { TestTopics, TopicAccess, TopicValues } from '../topics/topic-types.ts';
@@ -146,7 +152,7 @@ export type HostedBroker<Values extends TopicValues = TopicValues> = TopicAccess
     options?: WaitOptions,
   ): Promise<void>;
   /** Resolves to the recent client requests, the pending ones, and the broker's warnings. It never rejects. */
-  report(): Promise<string>;
+  report(options?: ReportOptions): Promise<string>;
   /** Ends the broker and discards its data. A second call does nothing. */
   stop(): Promise<void>;
   /** Calls `stop`, for `await using`. */

@@ -1,4 +1,5 @@
 /** `odradek/hosted`: brokers from a host of the global setup. This module loads none of the broker's code. */
+import { reportOptionsFor } from '../faults/report-options.ts';
 import { forEachTest } from '../jest/each-test.ts';
 import type { TopicValues } from '../topics/topic-types.ts';
 import { checkUse, watchAttempt } from '../vitest/fixture-task.ts';
@@ -35,7 +36,7 @@ export function vitestBroker<Values extends TopicValues = TopicValues>(
     const kafka = await startHostedBroker(options);
     try {
       await use(kafka);
-      if (hasFailed()) console.error(await kafka.report());
+      if (hasFailed()) console.error(await kafka.report(reportOptionsFor(task?.result?.errors)));
     } finally {
       await kafka.stop();
     }

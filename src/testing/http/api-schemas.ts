@@ -241,6 +241,19 @@ const FAULT_SCHEMAS: Properties = {
   ),
   SentRequestList: listOf('SentRequest'),
   Report: objectOf({ report: TEXT, hints: { type: 'array', items: TEXT } }),
+  FailedWait: {
+    ...objectOf(
+      {},
+      {
+        topic: TEXT,
+        group: TEXT,
+        name: described(TEXT, 'Keeps the causes whose topic or group contains this text'),
+        told: described(arrayOf(TEXT), 'The findings that the library has already named'),
+      },
+    ),
+    additionalProperties: false,
+  },
+  Causes: objectOf({ hints: arrayOf(TEXT) }),
   ConnectState: objectOf(
     { state: TEXT, worker_id: TEXT },
     { id: WHOLE_NUMBER, trace: TEXT, version: {} },

@@ -18,7 +18,9 @@ export function addConnectRoutes(
     if (connect === null)
       throw new BadRequestError('this route requires Connect: start the broker with --connect');
     const { params, query } = request;
-    const connector = testConnector(connect, params['name']!, timeoutOf(query));
+    const connector = testConnector(connect, params['name']!, timeoutOf(query), async (asked) =>
+      target.faults.causes.waitLines(asked),
+    );
     const waits = booleanParam('ready', query['ready']);
     const status = await withHttpErrors(() => (waits ? connector.ready() : connector.status()));
     if (status === null) throw new NotFoundError(`there is no connector ${params['name']}`);

@@ -25,7 +25,7 @@ import {
 import type { RegistryAddress } from '../topics/registry-records.ts';
 import { produce, read, seed, type TopicContext, TopicState } from '../topics/topic-helpers.ts';
 import type { TestTopic } from '../topics/topic-types.ts';
-import { SEED_TIMEOUT_MS } from '../wait.ts';
+import { SEED_TIMEOUT_MS, withCauses } from '../wait.ts';
 import { acceptJsonBodies, bodyText } from './json-bodies.ts';
 import { timeoutOf, withHttpErrors } from './waits.ts';
 
@@ -71,13 +71,13 @@ export async function openDataApp(
       };
       return anonymous === null ? asCaller(access, login, run) : run(anonymous);
     });
-  addTopicRoutes(app, withContext);
+  addTopicRoutes(app, withContext, host);
   addGroupRoutes(app, withContext, host);
   await app.ready();
   return app;
 }
 
-function addTopicRoutes(app: FastifyInstance, withContext: WithContext): void {
+function addTopicRoutes(app: FastifyInstance, withContext: WithContext, host: DataHost): void {
   app.post<Url>('/testing/topics', async (request, reply) => {
     const { name, ...topic } = request.body as TestTopic & { name: string };
     const timeoutMs = timeoutOf(request.query, SEED_TIMEOUT_MS);
@@ -92,13 +92,11 @@ function addTopicRoutes(app: FastifyInstance, withContext: WithContext): void {
       const records = Array.isArray(body)
         ? recordsFromJson(body, bodyText(request))
         : [recordFromJson(body, bodyText(request))];
-      await produce(
-        context,
-        params['topic']!,
-        records,
-        flagIn(query, 'schema').schema,
-        timeoutOf(query),
-      );
+      const topic = params['topic']!;
+      const { schema } = flagIn(query, 'schema');
+      await withCauses(produce(context, topic, records, schema, timeoutOf(query)), host.causes, {
+        topic,
+      });
       return records.length;
     });
     return reply.code(201).send({ count });
@@ -113,7 +111,8 @@ function addTopicRoutes(app: FastifyInstance, withContext: WithContext): void {
       timeoutMs: timeoutOf(query),
     };
     const { records, warning } = await withContext(request, (context) => {
-      return read(context, params['topic']!, options, RECORDS_BYTES_MAX);
+      const topic = params['topic']!;
+      return withCauses(read(context, topic, options, RECORDS_BYTES_MAX), host.causes, { topic });
     });
     const more = warning === undefined ? '' : `,"warning":${JSON.stringify(warning)}`;
     const json = `{"items":[${records.map(recordToJson).join(',')}]${more}}`;
@@ -122,8 +121,16 @@ function addTopicRoutes(app: FastifyInstance, withContext: WithContext): void {
 }
 
 function addGroupRoutes(app: FastifyInstance, withContext: WithContext, host: DataHost): void {
+  const { causes, positions, noteReady } = host;
+  // A client cannot be sent to the broker's thread.
+  const inspector: GroupInspector = {
+    causes,
+    positions,
+    noteReady,
+    why: (group) => host.why(group),
+  };
   const groupOf = ({ client }: TopicContext, { params, query }: Request): TestGroup => {
-    return testGroup(client, params['group']!, timeoutOf(query), host);
+    return testGroup(client, params['group']!, timeoutOf(query), inspector);
   };
   app.get<Url>('/testing/groups/:group', (request) =>
     withContext(request, (context) => groupReply(groupOf(context, request), request)),

@@ -109,8 +109,15 @@ const FAULTS = {
   'GET /testing/report': {
     id: 'getReport',
     summary: 'Get the text for a failed test: recent client requests, and pending ones',
-    query: { name: TEXT },
+    query: { name: TEXT, newCausesOnly: FLAG },
     returns: ref('Report'),
+  },
+  'POST /testing/causes': {
+    id: 'explainWait',
+    summary: 'Get the possible causes for the error of a wait that has timed out',
+    body: ref('FailedWait'),
+    isBodyOptional: true,
+    returns: ref('Causes'),
   },
   'GET /testing/positions': {
     id: 'getPositions',

@@ -6,15 +6,16 @@ import { newAdminApp } from '../../broker/admin/admin-server.ts';
 import type { CallerAccess } from '../../client/caller-authorization.ts';
 import type { ConsoleRoutes } from '../../console/console-routes.ts';
 import type { Url } from '../../http/fastify.ts';
-import { BadRequestError, ForbiddenError, stringParam } from '../../http/query.ts';
+import { BadRequestError, booleanParam, ForbiddenError, stringParam } from '../../http/query.ts';
 import { addRelayRoute } from '../../http/relay-route.ts';
 import { guardRequest } from '../../http/request-guard.ts';
 import { adminCallerAccess, adminService } from '../../services/admin-service.ts';
 import { clientOptionsOf } from '../../services/client-listener.ts';
 import { otherBrokersOf, routesOfConsole } from '../../start/admin.ts';
+import type { BodyOf } from '../api/routes.ts';
 import { CLIENT_ID } from '../client-id.ts';
 import type { TestTarget } from '../control/test-target.ts';
-import { hintLines, reportOf } from '../faults/failure-report.ts';
+import { reportOf } from '../faults/failure-report.ts';
 import { type GroupInspector, localGroupInspector } from '../groups/group-inspector.ts';
 import { addAuditRoutes } from './audit-routes.ts';
 import { addBrokerRoutes } from './broker-routes.ts';
@@ -61,12 +62,11 @@ function addRoutes(
     checkQuery(request);
   });
   acceptJsonBodies(app);
-  const insight = localGroupInspector(target.running, faults.positions);
+  const insight = localGroupInspector(target.running, faults.positions, async (query) =>
+    faults.causes.waitLines(query),
+  );
   app.get(OPEN_API_PATH, () => openApi());
-  app.get<Url>('/testing/report', ({ query }) => {
-    const hints = hintLines(faults.hints, stringParam('name', query['name']));
-    return { report: reportOf(faults.sent.listReported(), target.running(), hints), hints };
-  });
+  addReportRoutes(app, target);
   addPositionRoutes(app, insight);
   addFaultRoutes(app, faults);
   addAuditRoutes(app, target);
@@ -89,6 +89,19 @@ function addRoutes(
     addRelayRoute(app, route, data, (request, reply) => access.authenticate(request, reply));
   }
   app.addHook('onClose', () => data.close());
+}
+
+function addReportRoutes(app: FastifyInstance, { faults, running }: TestTarget): void {
+  app.get<Url>('/testing/report', ({ query }) => {
+    const hints = faults.causes.reportLines({
+      name: stringParam('name', query['name']),
+      newCausesOnly: booleanParam('newCausesOnly', query['newCausesOnly']),
+    });
+    return { report: reportOf(faults.sent.listReported(), running(), hints), hints };
+  });
+  app.post<Url>('/testing/causes', ({ body }) => ({
+    hints: faults.causes.waitLines((body ?? {}) as BodyOf<'POST /testing/causes'>),
+  }));
 }
 
 function addPositionRoutes(app: FastifyInstance, insight: GroupInspector): void {

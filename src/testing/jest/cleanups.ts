@@ -3,7 +3,7 @@
  * hooks are done.
  */
 
-export type Cleanup = (hasFailed: boolean) => Promise<void>;
+export type Cleanup = (hasFailed: boolean, errors?: readonly unknown[]) => Promise<void>;
 
 /** The key of the list of pending cleanups in the tests' global object. */
 export const CLEANUPS_KEY: unique symbol = Symbol.for('odradek.endings');

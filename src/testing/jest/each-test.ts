@@ -1,10 +1,13 @@
 /** Opens a new resource for each Jest test, behind one proxy object. */
+
+import { reportOptionsFor } from '../faults/report-options.ts';
+import type { ReportOptions } from '../faults/types.ts';
 import { CLEANUPS_KEY, type Cleanup } from './cleanups.ts';
 
 export type Opened<Kafka> = {
   readonly kafka: Kafka;
   /** Returns the report that is printed when the test has failed. */
-  readonly report: () => Promise<string>;
+  readonly report: (options: ReportOptions) => Promise<string>;
   readonly close: () => Promise<void>;
 };
 
@@ -29,7 +32,7 @@ export function forEachTest<Kafka extends object>(open: () => Promise<Opened<Kaf
     let opened: Opened<Kafka> | null = null;
     let isOver = false;
     const opening = open();
-    endings.push(async (hasFailed) => {
+    endings.push(async (hasFailed, errors) => {
       isOver = true;
       if (opened === null) {
         // The resource is still opening, because Jest abandons a hook after 5 s. No test will use it, so close it once
@@ -41,7 +44,7 @@ export function forEachTest<Kafka extends object>(open: () => Promise<Opened<Kaf
       present = null;
       const { report, close } = opened;
       try {
-        if (hasFailed) console.error(await report());
+        if (hasFailed) console.error(await report(reportOptionsFor(errors)));
       } finally {
         await close();
       }

@@ -38,9 +38,9 @@ class KafkaEnvironment extends NodeTestEnvironment {
 
   /** Runs the pending cleanups. `errors` holds the finished test's errors, and cleanup failures are added to it. */
   private async end(errors: unknown[]): Promise<void> {
-    const hasFailed = errors.length > 0;
+    const ofTest = [...errors];
     for (const end of this.endings.splice(0).reverse()) {
-      await end(hasFailed).catch((error: unknown) => errors.push(error));
+      await end(ofTest.length > 0, ofTest).catch((error: unknown) => errors.push(error));
     }
   }
 }

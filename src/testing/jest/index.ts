@@ -2,6 +2,7 @@
  * `odradek/jest`: a broker or private topics for each test. A failed test prints the recent client requests and the
  * pending ones.
  */
+import type { ReportOptions } from '../faults/types.ts';
 import { type OwnTopicsOptions, openShared, type SharedKafka } from '../library/shared-broker.ts';
 import {
   type RegistryUrl,
@@ -53,10 +54,10 @@ export function ownBroker<Values extends TopicValues = TopicValues>(
   let isRecorded = false;
   return forEachTest(async () => {
     const kafka = await startTestBroker<Values>(isRecorded ? unrecorded : options);
-    const report = async (): Promise<string> => {
-      if (record === undefined || isRecorded) return kafka.report();
+    const report = async (wanted: ReportOptions): Promise<string> => {
+      if (record === undefined || isRecorded) return kafka.report(wanted);
       isRecorded = true;
-      return `${kafka.report()}\nTo replay the recording: odradek replay ${record}`;
+      return `${kafka.report(wanted)}\nTo replay the recording: odradek replay ${record}`;
     };
     return { kafka, report, close: () => kafka.stop() };
   });

@@ -2,7 +2,7 @@
 import type { Cluster, StartClusterOptions } from '../../start/library/cluster-options.ts';
 import type { AuditAccess } from '../audit/audit-access.ts';
 import type { ConnectAccess } from '../connect/connect-types.ts';
-import type { Faults, RequestFilter, SentRequest } from '../faults/types.ts';
+import type { Faults, ReportOptions, RequestFilter, SentRequest } from '../faults/types.ts';
 import type { Snapshot } from '../snapshot-type.ts';
 import type { TestTime } from '../time/time-types.ts';
 import type { TestTopics, TopicAccess, TopicValues } from '../topics/topic-types.ts';
@@ -38,8 +38,8 @@ export type TestCluster<Values extends TopicValues = TopicValues> = Cluster &
      * @throws {FaultError} If the filter is invalid.
      */
     requests(filter?: RequestFilter): SentRequest[];
-    /** Returns a short text for diagnosing a failed test: the recent client requests, and what each pending one waits for. */
-    report(): string;
+    /** Returns a short text for diagnosing a failed test: the recent and the pending requests, and the possible causes. */
+    report(options?: ReportOptions): string;
     /**
      * Creates a network partition. Each argument lists the broker ids on one side, and unlisted brokers form one more
      * side. Brokers on different sides cannot reach each other. Clients still reach all brokers.

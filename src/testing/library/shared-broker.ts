@@ -27,6 +27,7 @@ import { CLIENT_ID } from '../client-id.ts';
 import type { ConnectAccess } from '../connect/connect-types.ts';
 import { deleteConnectors, testConnector } from '../connect/test-connector.ts';
 import { reportText } from '../faults/failure-report.ts';
+import type { ReportOptions } from '../faults/types.ts';
 import { checkName, topicAccess } from '../topics/topic-access.ts';
 import { seed, type TopicContext, TopicState } from '../topics/topic-helpers.ts';
 import type { TestSchema, TestTopics, TopicAccess, TopicValues } from '../topics/topic-types.ts';
@@ -106,7 +107,7 @@ export type SharedKafka = TopicAccess &
 /** A `SharedKafka` with the methods that the fixture calls when the test ends. */
 type OpenedKafka = SharedKafka & {
   /** Returns the failure report, limited to requests that contain one of this test's names. */
-  report(): Promise<string>;
+  report(options?: ReportOptions): Promise<string>;
   close(): Promise<void>;
 };
 
@@ -199,8 +200,9 @@ export async function openShared(
     await close();
     throw error;
   }
+  const insight = remoteGroupInspector(api, ending);
   return {
-    ...topicAccess(context, timeoutMs, remoteGroupInspector(api)),
+    ...topicAccess(context, timeoutMs, insight),
     bootstrapServers,
     adminUrl,
     schemaRegistryUrl: schemaRegistryUrl ?? '',
@@ -208,10 +210,10 @@ export async function openShared(
     connectUrl,
     tls,
     clientSettings: (user) => settingsAt(address, user),
-    connector: (connector) => testConnector(connect, connector, timeoutMs),
+    connector: (connector) => testConnector(connect, connector, timeoutMs, insight.causes),
     name,
     audit: async (wanted = {}) => ownFindings(await fetchAudit(api, wanted), ending),
-    report: () => reportOf(api, ending),
+    report: (wanted = {}) => reportOf(api, ending, wanted),
     close,
   };
 }
@@ -273,7 +275,11 @@ function ownFindings(
 }
 
 /** Fetches the failure report. It never rejects, so that an unreachable broker does not hide the test's own failure. */
-async function reportOf(api: TestingClient, ending: string): Promise<string> {
+async function reportOf(
+  api: TestingClient,
+  ending: string,
+  options: ReportOptions,
+): Promise<string> {
   const isOwn = (request: object): boolean => JSON.stringify(request).includes(ending);
   try {
     const { items } = await api.call('GET /testing/requests');
@@ -282,7 +288,9 @@ async function reportOf(api: TestingClient, ending: string): Promise<string> {
       (it) =>
         isOwn(it) && !(it.software.startsWith(`${SOFTWARE_NAME} `) && isBookkeeping(it.clientId)),
     );
-    const { hints } = await api.call('GET /testing/report', { query: { name: ending } });
+    const { hints } = await api.call('GET /testing/report', {
+      query: { ...options, name: ending },
+    });
     return reportText(sent, tickets.filter(isOwn), hints);
   } catch (error) {
     return `Cannot fetch the request log from the broker: ${messageOf(error)}`;

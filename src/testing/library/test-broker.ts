@@ -5,7 +5,7 @@ import { BROKER_OPTION_TYPES } from '../../start/library/library-spec.ts';
 import { checkOptions, type OptionTypes } from '../../start/option-validation.ts';
 import type { AuditAccess } from '../audit/audit-access.ts';
 import type { ConnectAccess } from '../connect/connect-types.ts';
-import type { Faults, RequestFilter, SentRequest } from '../faults/types.ts';
+import type { Faults, ReportOptions, RequestFilter, SentRequest } from '../faults/types.ts';
 import type { Snapshot } from '../snapshot-type.ts';
 import type { TestTime } from '../time/time-types.ts';
 import type { TestTopics, TopicAccess, TopicValues } from '../topics/topic-types.ts';
@@ -46,10 +46,10 @@ export type TestBroker<Values extends TopicValues = TopicValues> = Broker &
      */
     requests(filter?: RequestFilter): SentRequest[];
     /**
-     * Returns a short text for diagnosing a failed test: the recent client requests, and what each pending request
-     * waits for.
+     * Returns a short text for diagnosing a failed test: the recent client requests, what each pending request
+     * waits for, and the possible causes.
      */
-    report(): string;
+    report(options?: ReportOptions): string;
     /** The broker's virtual clock. */
     readonly time: TestTime;
     /**

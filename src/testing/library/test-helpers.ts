@@ -5,12 +5,13 @@ import type { AuditAccess } from '../audit/audit-access.ts';
 import type { ConnectAccess } from '../connect/connect-types.ts';
 import { testConnector } from '../connect/test-connector.ts';
 import type { TestTarget } from '../control/test-target.ts';
-import { hintLines, reportOf } from '../faults/failure-report.ts';
-import type { Faults, RequestFilter, SentRequest } from '../faults/types.ts';
+import { reportOf } from '../faults/failure-report.ts';
+import type { Faults, ReportOptions, RequestFilter, SentRequest } from '../faults/types.ts';
 import { localGroupInspector } from '../groups/group-inspector.ts';
 import { topicAccess } from '../topics/topic-access.ts';
 import { type TopicContext, TopicState } from '../topics/topic-helpers.ts';
 import type { TopicAccess, TopicValues } from '../topics/topic-types.ts';
+import type { FindCauses } from '../wait.ts';
 
 /** The options that the test library adds to those of `startBroker` and `startCluster`. */
 export const TEST_OPTION_TYPES = { topics: 'any', from: 'any', timeoutMs: 'number' } as const;
@@ -21,7 +22,7 @@ type TestHelpers<Values extends TopicValues> = AuditAccess &
   Pick<TestTarget, 'time' | 'snapshot' | 'restore'> & {
     readonly faults: Faults;
     requests(filter?: RequestFilter): SentRequest[];
-    report(): string;
+    report(options?: ReportOptions): string;
   };
 
 export function topicContext(
@@ -52,13 +53,21 @@ export function testHelpers<Values extends TopicValues>(
     target.serving();
     return target.running();
   };
+  const causes: FindCauses = async (query) => faults.causes.waitLines(query);
   return {
-    ...topicAccess<Values>(context, timeoutMs, localGroupInspector(running, faults.positions)),
+    ...topicAccess<Values>(
+      context,
+      timeoutMs,
+      localGroupInspector(running, faults.positions, causes),
+    ),
     ...faults.audit.access(clock),
     faults: faults.whileServing(target.serving),
     requests: (filter) => faults.requests(filter),
-    report: () => reportOf(faults.sent.listReported(), target.running(), hintLines(faults.hints)),
-    connector: (name) => testConnector(connect, name, timeoutMs),
+    report: (options) => {
+      const lines = faults.causes.reportLines({ newCausesOnly: options?.newCausesOnly });
+      return reportOf(faults.sent.listReported(), target.running(), lines);
+    },
+    connector: (name) => testConnector(connect, name, timeoutMs, causes),
     time,
     snapshot,
     restore,

@@ -3,7 +3,7 @@ import { inspect } from 'node:util';
 import { checkOptions, type OptionTypes } from '../../start/option-validation.ts';
 import { testGroup } from '../groups/group.ts';
 import type { GroupInspector } from '../groups/group-inspector.ts';
-import { WAIT_OPTION_TYPES } from '../wait.ts';
+import { WAIT_OPTION_TYPES, withCauses } from '../wait.ts';
 import type { NewRecord, ProduceOptions, ReadOptions } from './record-types.ts';
 import { decodeRecords } from './records.ts';
 import { produce, read, type TopicContext } from './topic-helpers.ts';
@@ -32,13 +32,15 @@ export function topicAccess<Values extends TopicValues>(
       checkName('topic', topic);
       checkOptions('produce', options, PRODUCE_OPTION_TYPES);
       const list = Array.isArray(records) ? (records as NewRecord[]) : [records as NewRecord];
-      await produce(context, topic, list, options.schema, options.timeoutMs ?? defaultTimeoutMs);
+      const { schema, timeoutMs = defaultTimeoutMs } = options;
+      await withCauses(produce(context, topic, list, schema, timeoutMs), insight.causes, { topic });
     },
     records: async <Value>(topic: string, options: ReadOptions<Value> = {}) => {
       checkName('topic', topic);
       checkOptions('records', options, READ_OPTION_TYPES);
       const { timeoutMs = defaultTimeoutMs, decode } = options;
-      const { records, warning } = await read(context, topic, { ...options, timeoutMs });
+      const reading = read(context, topic, { ...options, timeoutMs });
+      const { records, warning } = await withCauses(reading, insight.causes, { topic });
       if (warning !== undefined) process.emitWarning(warning, 'OdradekWarning');
       return decodeRecords(records, decode);
     },

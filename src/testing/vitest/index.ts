@@ -1,7 +1,9 @@
 /**
  * `odradek/vitest`: fixtures for `test.extend`. A failed test prints the recent client requests and the pending ones.
  */
+
 import { inject } from 'vitest';
+import { reportOptionsFor } from '../faults/report-options.ts';
 import {
   type OwnTopicsOptions,
   openShared,
@@ -80,7 +82,7 @@ export function ownBroker<Values extends TopicValues = TopicValues>(
       await use(kafka);
       if (hasFailed()) {
         const advice = record === null ? '' : `\nTo replay the recording: odradek replay ${record}`;
-        console.error(`${kafka.report()}${advice}`);
+        console.error(`${kafka.report(reportOptionsFor(task?.result?.errors))}${advice}`);
       }
     } finally {
       await kafka.stop();
@@ -112,7 +114,7 @@ export function ownTopics<Values extends TopicValues = TopicValues>(
     const { report, close, ...kafka } = await openShared(sharedAddress(), options);
     try {
       await use(kafka);
-      if (hasFailed()) console.error(await report());
+      if (hasFailed()) console.error(await report(reportOptionsFor(task?.result?.errors)));
     } finally {
       await close();
       releaseOldFixtures(kafka);

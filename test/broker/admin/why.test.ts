@@ -37,7 +37,9 @@ it('/inspect/why explains each client and topic, with reasons for those that are
   const { explanations } = (await get('?name=invoices')).body as { explanations: Explanation[] };
   const [first] = explanations;
   expect(first).toMatchObject({ kind: 'client', reasons: [{ cause: 'noTopic' }] });
-  expect(first!.sentence).toContain('it requests topic invoices, which does not exist');
+  expect(first!.sentence).toMatch(
+    /^\S+ requests topic invoices, which does not exist: create the topic$/,
+  );
   expect(await tell('invoices')).toMatch(
     /^[^\n]* requests topic invoices, which does not exist[^\n]*\n$/,
   );

@@ -1,5 +1,6 @@
 // Small KafkaJS tests for the hints of `odradek run`: node hint-programs.cjs NAME [EXIT_CODE]
 // A program takes a Kafka instance, and returns false if its own assertion fails. The tests of the libraries call them too.
+const { randomUUID } = require('node:crypto');
 const { Kafka, Partitioners } = require('kafkajs');
 
 const TOPIC = 'orders';
@@ -67,6 +68,40 @@ const programs = {
   },
   async fiveSubscribers(kafka) {
     for (const name of 'abcde') await consume(kafka, { topic: name, groupId: name });
+  },
+  subscribeToNewName: (kafka) => consume(kafka, { topic: `orders-${randomUUID()}` }),
+  /** A fixture deletes its topic while a consumer is still subscribed. Run it without auto-creation. */
+  async deleteWhileSubscribed(kafka) {
+    await withAdmin(kafka, create);
+    await fetching(await subscribed(kafka));
+    await withAdmin(kafka, async (admin) => {
+      await admin.deleteTopics({ topics: [TOPIC] });
+      await admin.fetchTopicMetadata({ topics: [TOPIC] }).catch(() => {});
+    });
+  },
+  /** A test expects the refusal of a large record, and its producer then continues with another topic. */
+  async expectedRefusal(kafka) {
+    const producer = await connected(
+      kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner }),
+    );
+    await producer
+      .send({ topic: TOPIC, messages: [{ value: 'x'.repeat(2 ** 21) }] })
+      .catch(() => {});
+    await producer.send({ topic: 'bills', messages: [{ value: 'x' }] });
+  },
+  async sevenLostRaces(kafka) {
+    for (const name of 'abcdefg') {
+      await send(kafka, name);
+      await consume(kafka, { topic: name, groupId: name, fromBeginning: false });
+    }
+  },
+  async neverCommits(kafka, groupId = 'billing') {
+    await send(kafka);
+    const consumer = await subscribed(kafka, { groupId });
+    await new Promise((resolve) =>
+      consumer.run({ autoCommit: false, eachMessage: async () => resolve() }),
+    );
+    await consumer.disconnect();
   },
   async sendFirst(kafka) {
     await send(kafka);
@@ -148,7 +183,7 @@ const programs = {
   },
 };
 
-module.exports = { programs, kafkaAt, send, subscribed, fetching, consume };
+module.exports = { programs, kafkaAt, send, subscribed, fetching, consume, withAdmin };
 
 if (require.main === module) {
   const [name, exitCode] = process.argv.slice(2);

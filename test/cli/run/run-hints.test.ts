@@ -12,7 +12,7 @@ import { buildProgram, killAll, Program } from '../program-process.ts';
 
 const PROGRAMS = fileURLToPath(new URL('hint-programs.cjs', import.meta.url));
 const KAFKAS_RESPONSES = ['--strict', '--short-waits'];
-const FAILED = 'odradek: the command failed, and the broker reports:';
+const FAILED = 'odradek: the command failed. Possible causes:';
 const SUBSCRIBE =
   "client shop used KafkaJS's subscribe() before topic orders existed: this call fails on Apache Kafka, " +
   'unless the application retries it. Create the topic first';
@@ -43,8 +43,7 @@ describe('a run that has passed', () => {
       code: 1,
       lines: [
         FAILED,
-        'the last response to client shop was UNKNOWN_TOPIC_OR_PARTITION, from Metadata for topic orders: ' +
-          'the topic did not exist yet. Create the topic first, for example with --topic orders',
+        'client shop requested topic orders, which did not exist: create the topic first, for example with --topic orders',
       ],
     });
     expect(await run('subscribeFirst', [...KAFKAS_RESPONSES, '--topic', 'orders'])).toEqual({
@@ -86,8 +85,40 @@ describe('a run that has failed', () => {
     expect(await run('twoMembers', options)).toEqual({ code: 1, lines: [] });
   });
 
-  it.each(['subscribeFirst', 'leftBehind'])('prints nothing for %s', async (name) => {
-    expect(await run(`${name} 5`)).toEqual({ code: 5, lines: [] });
+  it.each(['leftBehind', 'expectedRefusal', 'neverCommits'])(
+    'prints nothing for %s',
+    async (name) => {
+      expect(await run(`${name} 5`)).toEqual({ code: 5, lines: [] });
+    },
+  );
+
+  it('does not miss a topic that the suite has deleted', async () => {
+    const options = ['--override', 'auto.create.topics.enable=false'];
+    expect(await run('deleteWhileSubscribed 5', options)).toEqual({ code: 5, lines: [] });
+  });
+
+  it('has one line for the calls that depended on a lenient response', async () => {
+    expect((await run('fiveSubscribers 5')).lines).toEqual([
+      expect.stringMatching(
+        /^odradek: the command may also fail on Apache Kafka: client shop used .* topic e .*\(and 4 more like this\)$/,
+      ),
+    ]);
+  });
+
+  it('names the latest five causes, and counts the others', async () => {
+    const { lines } = await run('sevenLostRaces 1');
+    expect(lines.slice(1).map((it) => /^group (\w)/.exec(it)?.[1] ?? it)).toEqual([
+      ...'gfedc',
+      '… and 2 more',
+    ]);
+  });
+
+  it('does not offer --topic for a name that is new in every run', async () => {
+    const { lines } = await run('subscribeToNewName', KAFKAS_RESPONSES);
+    expect(lines).toEqual([
+      FAILED,
+      expect.stringMatching(/which did not exist: create the topic first$/),
+    ]);
   });
 
   it('does not count the records of a topics file as written during the run', async () => {
@@ -139,7 +170,7 @@ it('prints the lines for a Compose stack, and its startup warnings only once', a
     `${SUBSCRIBE}; to get Kafka's result, add --strict --short-waits`,
   );
   const failed = await run('subscribeFirst', ['--compose', file, ...KAFKAS_RESPONSES]);
-  expect(failed.lines.at(-1)).toContain('was UNKNOWN_TOPIC_OR_PARTITION');
+  expect(failed.lines.at(-1)).toContain('topic orders, which did not exist');
   expect(failed.lines.filter((it) => it.includes('ODRADEK_UNSET_VARIABLE'))).toHaveLength(1);
 });
 

@@ -83,7 +83,7 @@ it('exits with the code of a failed command, and says what the broker has refuse
   const run = Run.script(code, ['-o', 'message.max.bytes=1000', '-o', 'num.partitons=2']);
   expect(await run.closed).toBe(7);
   expect(run.output).toMatch(/^odradek: unknown config num.partitons/);
-  expect(run.output).toMatch(/the command failed, and the broker reports:\n.*shop.*orders/);
+  expect(run.output).toMatch(/the command failed\. Possible causes:\n.*shop.*orders/);
 });
 
 it('no broker outlives odradek run after SIGKILL', async () => {

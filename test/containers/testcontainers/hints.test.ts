@@ -22,10 +22,8 @@ it('names the last error and the skipped records of removed containers, and keep
   await programs.lostRace(second.client);
   await run.json(`DELETE /containers/${first.id}?force=true`);
   const output = await run.end(3);
-  expect(
-    output.split('the command failed, and the broker reports:\n')[1]!.trim().split('\n'),
-  ).toEqual([
-    expect.stringMatching(/was UNKNOWN_TOPIC_OR_PARTITION, .* orders: .* Create the topic first$/),
+  expect(output.split('the command failed. Possible causes:\n')[1]!.trim().split('\n')).toEqual([
     expect.stringContaining('group billing (client kafkajs) started at the end of orders-0'),
+    '  client kafkajs requested topic orders, which did not exist: create the topic first',
   ]);
 });

@@ -51,7 +51,7 @@ async function shown(): Promise<Record<string, string | undefined>> {
 it('links a committed offset, its explanation and the preview of a reset to their records', async () => {
   const value = 'order 1027 of partition 1';
   await openGroupAt('orders', 1, 1027);
-  await ui.page.getByText(/resumes at offset 1,027/).waitFor();
+  await ui.page.getByText(/resumes at offset 1027/).waitFor();
   await ui.review('offsets-group');
   await follow('Progress', '1,027');
   expect(await shown()).toEqual({ first: value, marked: value });

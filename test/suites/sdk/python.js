@@ -88,6 +88,15 @@ export const pythonCases = {
     assert.equal(output.match(/Produce v\d+ from shop: orders/g)?.length, 2, output);
   },
 
+  async "a failed wait names its cause once, at the test's line"(workspace) {
+    const run = await python(workspace);
+    const options = { cwd: workspace.copy(...FOLDERS), exitCode: 1 };
+    const output = await run('pytest', ['-rN', 'failing.py::test_waits'], options);
+    assert.equal(output.match(/Did you mean orders\?/g)?.length, 1, output);
+    assert.match(output, /^failing\.py:\d+: WaitError$/m);
+    assert.doesNotMatch(output, /_api\.py/);
+  },
+
   async 'the broker stops when pytest is killed'(workspace) {
     const run = await python(workspace);
     const cwd = workspace.copy(...FOLDERS);

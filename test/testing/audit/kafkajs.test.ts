@@ -1,10 +1,10 @@
 /** The audit with the real kafkajs: its two losses, and programs that must stay silent. */
 import { Kafka, logLevel, Partitioners, type Producer, type ProducerConfig } from 'kafkajs';
 import { expect, it, onTestFinished } from 'vitest';
-import { findStuck } from '../../../src/cli/why/why.ts';
 import type { FindingList } from '../../../src/console/monitor/overview-types.ts';
 import { startTestCluster, type TestBroker } from '../../../src/testing/index.ts';
 import { callApi, tokenOf } from '../../console/api-client.ts';
+import { failedRunLines } from './failed-run-lines.ts';
 import { found, RawClient, startKafka, TOPIC } from './raw-clients.ts';
 
 type Servers = { readonly bootstrapServers: string };
@@ -47,13 +47,12 @@ it('concurrent idempotent sends lose a record after a failure, which the audit, 
   expect(values.toSorted().join('')).toBe('aacde');
   const copy = values.lastIndexOf('a');
   expect(found(kafka)).toEqual(['sequenceReused 0 [0-0] x1', `storedTwice 0 [${copy}-${copy}] x1`]);
-  const options = { bootstrapServer: kafka.bootstrapServers };
   const { losses, risks } = kafka.audit();
-  expect(await findStuck(options, false)).toEqual(
+  expect(await failedRunLines(kafka.bootstrapServers, true)).toEqual(
     [...losses, ...risks].map((it) => expect.stringContaining(it.sentence)),
   );
   await kafka.time.advance('1m');
-  expect(await findStuck(options, true)).toEqual([]);
+  expect(await failedRunLines(kafka.bootstrapServers, false)).toEqual([]);
   const headers = { 'x-odradek-token': await tokenOf(kafka) };
   const shown = async (): Promise<unknown> =>
     (await callApi<FindingList>(kafka, 'GET', 'findings', headers)).body.findings;

@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { findStuck } from '../../../src/cli/why/why.ts';
 import { CompressionType } from '../../../src/protocol/compression/compression.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { startTestCluster, type TestBroker } from '../../../src/testing/index.ts';
 import { runCommand } from '../../cli/run-command.ts';
 import { batchOf } from '../../simulator/topics.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
+import { failedRunLines } from './failed-run-lines.ts';
 import { found, RawClient, startKafka, TOPIC } from './raw-clients.ts';
 
 const FIRST = { producerId: 7, producerEpoch: 0, baseSequence: 0 };
@@ -209,8 +209,7 @@ it('a replay matches a recording in which why has asked for the findings', async
   const directory = temporaryDirectory();
   const record = join(directory, 'run.odr');
   const kafka = await startKafka({ record });
-  const why = (): Promise<string[]> =>
-    findStuck({ bootstrapServer: kafka.bootstrapServers }, false);
+  const why = (): Promise<string[]> => failedRunLines(kafka.bootstrapServers, true);
   expect(await why()).toEqual([]);
   kafka.faults.add(REFUSE);
   await (await RawClient.open(kafka)).produce(['a']);

@@ -26,12 +26,16 @@ export type ErrorEvent = Sender & {
   readonly partition: number | null;
   readonly group: string | null;
   readonly message: string | null;
+  readonly principal: string;
   /** Whether a retry would use the same connection, so that a success on another one belongs to another client. */
   readonly isRetriedHere: boolean;
+  /** Whether the connection has sent a request that a producer would not. */
+  readonly isOfConsumer: boolean;
 };
 
 export type SuccessEvent = Sender & {
   readonly kind: 'success';
+  readonly principal: string;
   readonly apiKey: number;
   readonly topics: readonly string[];
   readonly group: string | null;
@@ -68,6 +72,29 @@ export type OffsetsEvent = Sender & {
   readonly offsets: readonly PartitionOffset[];
 };
 
+export type WrittenEvent = OffsetsEvent & {
+  readonly kind: 'written';
+  readonly isTransactional: boolean;
+};
+
+/** `endOffset` is the high watermark at the last response with records. A size limit may have ended that response earlier. */
+export type ReceivedRange = PartitionOffset & { readonly endOffset: number };
+
+export type ReceivedEvent = Sender & {
+  readonly kind: 'received';
+  readonly ranges: readonly ReceivedRange[];
+  /** Whether the connection has only begun. It then receives the later records too, until an event ends its range. */
+  readonly isOngoing: boolean;
+};
+
+/** The last member of a group has left or disconnected. */
+export type GroupLeftEvent = {
+  readonly kind: 'groupLeft';
+  readonly group: string;
+  /** The group's committed offsets. */
+  readonly offsets: readonly PartitionOffset[];
+};
+
 /** An OffsetFetch response. An offset of -1 means that the group has committed none. */
 export type CommittedEvent = Omit<OffsetsEvent, 'kind'> & {
   readonly kind: 'committed';
@@ -88,18 +115,29 @@ export type JoinEvent = Sender & {
   readonly topics: readonly string[];
 };
 
+export type ConsumerEvent =
+  | JoinEvent
+  | LateMemberEvent
+  | CommittedEvent
+  | (OffsetsEvent & { readonly kind: 'listedEnd' | 'fetched' })
+  | ReceivedEvent
+  | GroupLeftEvent
+  | ShareStartEvent
+  /** A group has a member again, or a commit. */
+  | { readonly kind: 'groupActive'; readonly group: string }
+  /** A member of a share group has acquired its first records. */
+  | { readonly kind: 'shareReceived'; readonly group: string };
+
 export type ClientEvent =
   | ErrorEvent
   | SuccessEvent
   | AutoCreatedEvent
   | CoordinatorEvent
-  | LateMemberEvent
-  | OffsetsEvent
-  | CommittedEvent
-  | ShareStartEvent
-  | JoinEvent
+  | WrittenEvent
+  | ConsumerEvent
   /** A client has asked to create or to delete topics. */
-  | { readonly kind: 'createTopics' | 'deleteTopics'; readonly topics: readonly string[] }
+  | { readonly kind: 'createTopics'; readonly topics: readonly string[] }
+  | { readonly kind: 'deleteTopics'; readonly topics: readonly string[] }
   /** A connection that has received an error has closed. */
   | { readonly kind: 'closed'; readonly connection: string };
 

@@ -1,35 +1,52 @@
 /** Derives from the client events of one cluster where a test's result may not be what it seems. Its memory is bounded. */
 import { unreachable } from '../../../base/assert.ts';
 import { RecentItems } from '../../../base/collections/recent-items.ts';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+import type { ClusterFacts } from '../why/node-facts.ts';
 import {
   type ClientEvent,
+  type ConsumerEvent,
   ENTRIES_MAX,
   type ErrorEvent,
   type LateMemberEvent,
 } from './client-events.ts';
 import { LastErrors } from './last-errors.ts';
 import { type LenientCall, LenientCalls } from './lenient-calls.ts';
+import { MisspelledTopics, type Misspelling, missingTopicOf } from './misspelled-topics.ts';
+import { ReceivedRecords } from './received-records.ts';
 import { type Skip, SkippedRecords } from './skipped-records.ts';
+import { type UncommittedRecord, UncommittedRecords } from './uncommitted-records.ts';
+
+/** `likelyTopic` is the intended name of a missing topic that looks misspelled. */
+export type LastResponse = ErrorEvent & { readonly likelyTopic: string | null };
 
 /** Each list has its oldest entry first. */
 export type HintFindings = {
   readonly lenientCalls: readonly LenientCall[];
-  readonly errors: readonly ErrorEvent[];
+  readonly errors: readonly LastResponse[];
   readonly skips: readonly Skip[];
   readonly lateMembers: readonly LateMemberEvent[];
+  readonly misspellings: readonly Misspelling[];
+  readonly uncommitted: readonly UncommittedRecord[];
+  readonly deletedTopics: ReadonlySet<string>;
+  likelyTopicOf(missingTopic: string): string | null;
 };
 
 export class Hints {
-  private calls: LenientCalls = new LenientCalls();
-  private errors: LastErrors = new LastErrors();
-  private skips: SkippedRecords = new SkippedRecords();
+  private readonly calls: LenientCalls = new LenientCalls();
+  private readonly errors: LastErrors = new LastErrors();
+  private readonly received: ReceivedRecords = new ReceivedRecords();
+  private readonly skips: SkippedRecords = new SkippedRecords(this.received);
+  private readonly typos: MisspelledTopics = new MisspelledTopics();
+  private readonly uncommitted: UncommittedRecords = new UncommittedRecords();
   private readonly lateMembers: RecentItems<LateMemberEvent> = new RecentItems(ENTRIES_MAX);
 
   add(event: ClientEvent): void {
-    const { calls, errors, skips } = this;
+    const { calls, errors, received, skips, typos, uncommitted } = this;
     switch (event.kind) {
       case 'error':
         errors.onError(event);
+        typos.onError(event);
         return;
       case 'success':
         errors.onSuccess(event);
@@ -39,38 +56,90 @@ export class Hints {
         return;
       case 'createTopics':
         calls.onManaged(event.topics);
+        typos.onIntended(event.topics);
         return;
       case 'deleteTopics':
         calls.onManaged(event.topics);
-        errors.onDeleteTopics(event.topics);
-        skips.onDeleteTopics(event.topics);
+        for (const it of [errors, received, skips, uncommitted]) it.onDeleteTopics(event.topics);
         return;
       case 'autoCreated':
         calls.onAutoCreated(event);
+        typos.onAutoCreated(event);
         return;
       case 'coordinatorCreated':
         calls.onCoordinatorCreated(event);
         return;
-      case 'join':
-        calls.onJoin(event);
-        skips.onJoin(event);
-        return;
       case 'written':
-        calls.onWritten(event);
-        skips.onWritten(event);
+        for (const it of [calls, received, skips, uncommitted]) it.onWritten(event);
+        typos.onIntended(event.offsets.map(({ topic }) => topic));
+        return;
+      default:
+        this.addConsumerEvent(event);
+    }
+  }
+
+  /** `facts` has the cluster's topics as they are now, including those that no client has touched. */
+  findings(facts: ClusterFacts | null): HintFindings {
+    const topics = facts?.nodes.flatMap((it) => it.topics) ?? [];
+    const likelyTopicOf = (topic: string): string | null =>
+      this.typos.findLikelyTopic(topic, topics);
+    return {
+      lenientCalls: this.calls.list(),
+      errors: this.errors.list().map((it) => {
+        const isMissing =
+          it.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION || missingTopicOf(it) !== null;
+        return {
+          ...it,
+          likelyTopic: isMissing && it.topic !== null ? likelyTopicOf(it.topic) : null,
+        };
+      }),
+      skips: this.skips.list(),
+      lateMembers: [...this.lateMembers.values()],
+      misspellings: this.typos.list(this.received.unreadTopics(topics)),
+      uncommitted: this.uncommitted.list(),
+      deletedTopics: this.errors.listDeletedTopics(),
+      likelyTopicOf,
+    };
+  }
+
+  /** Forgets the causes of earlier failures. */
+  clearFindings(): void {
+    const { errors, skips, typos, uncommitted, lateMembers } = this;
+    for (const it of [errors, skips, typos, uncommitted, lateMembers]) it.clear();
+  }
+
+  private addConsumerEvent(event: ConsumerEvent): void {
+    const { calls, received, skips, typos, uncommitted } = this;
+    switch (event.kind) {
+      case 'join':
+        for (const it of [calls, skips, typos, uncommitted]) it.onJoin(event);
         return;
       case 'committed':
-        calls.onCommitted(event);
-        skips.onCommitted(event);
+        for (const it of [calls, skips, uncommitted]) it.onCommitted(event);
         return;
       case 'listedEnd':
         skips.onListedEnd(event);
         return;
       case 'fetched':
         skips.onFetched(event);
+        for (const it of event.offsets) received.onStart(it.topic, it.partition, it.offset);
+        return;
+      case 'received':
+        for (const it of [received, skips, uncommitted]) it.onReceived(event);
         return;
       case 'shareStart':
         skips.onShareStart(event);
+        // The broker does not report how far a share group has read.
+        received.onStart(event.topic, event.partition, Infinity);
+        return;
+      case 'shareReceived':
+        skips.onGroupReceived(event.group);
+        return;
+      case 'groupActive':
+        uncommitted.onGroupActive(event.group);
+        return;
+      case 'groupLeft':
+        uncommitted.onGroupLeft(event);
         return;
       case 'lateMember':
         this.lateMembers.put(event.group, event);
@@ -78,28 +147,5 @@ export class Hints {
       default:
         unreachable(event);
     }
-  }
-
-  findings(): HintFindings {
-    return {
-      lenientCalls: this.calls.list(),
-      errors: this.errors.list(),
-      skips: this.skips.list(),
-      lateMembers: [...this.lateMembers.values()],
-    };
-  }
-
-  /** Forgets the causes of earlier failures. */
-  clearFindings(): void {
-    this.errors = new LastErrors();
-    this.skips.clear();
-    this.lateMembers.clear();
-  }
-
-  /** Forgets everything, because the cluster's data has been replaced. */
-  reset(): void {
-    this.clearFindings();
-    this.calls = new LenientCalls();
-    this.skips = new SkippedRecords();
   }
 }

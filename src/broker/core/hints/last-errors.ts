@@ -42,6 +42,13 @@ const HANDLED_ERRORS: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.KAFKA_STORAGE_ERROR,
 ]);
 
+const DENIALS: ReadonlySet<ErrorCode> = new Set([
+  ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+  ErrorCode.GROUP_AUTHORIZATION_FAILED,
+  ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
+  ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+]);
+
 /** The APIs whose outcome no library shows to the application. */
 const IGNORED_APIS: ReadonlySet<number> = new Set([
   ApiKey.ApiVersions,
@@ -64,8 +71,19 @@ const BACKGROUND_APIS: ReadonlySet<number> = new Set([
   ApiKey.StreamsGroupHeartbeat,
 ]);
 
+const PRODUCER_APIS: ReadonlySet<number> = new Set([
+  ApiKey.Produce,
+  ApiKey.InitProducerId,
+  ApiKey.AddPartitionsToTxn,
+  ApiKey.EndTxn,
+]);
+
 export function isIgnoredApi(apiKey: number): boolean {
   return IGNORED_APIS.has(apiKey);
+}
+
+export function isDenial(errorCode: ErrorCode): boolean {
+  return DENIALS.has(errorCode);
 }
 
 export function isHandledError(errorCode: ErrorCode): boolean {
@@ -76,13 +94,13 @@ type LastError = { readonly error: ErrorEvent; isOpen: boolean };
 
 export class LastErrors {
   private readonly byConnection: RecentItems<LastError> = new RecentItems(ERRORS_MAX);
-  private readonly deletedTopics: RecentItems<true> = new RecentItems(ENTRIES_MAX);
+  private readonly deletedTopics: RecentItems<string> = new RecentItems(ENTRIES_MAX);
 
   onError(error: ErrorEvent): void {
     // A teardown deletes topics while their clients still run, and then waits until the topics are gone.
     const isExpected =
       error.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION &&
-      this.deletedTopics.find(error.topic ?? '') === true;
+      this.deletedTopics.find(error.topic ?? '') !== undefined;
     if (!isExpected) this.byConnection.put(error.connection, { error, isOpen: true });
   }
 
@@ -98,7 +116,16 @@ export class LastErrors {
   }
 
   onDeleteTopics(topics: readonly string[]): void {
-    for (const topic of topics) this.deletedTopics.put(topic, true);
+    for (const topic of topics) this.deletedTopics.put(topic, topic);
+  }
+
+  /** Forgets the errors, but not the deleted topics. */
+  clear(): void {
+    this.byConnection.clear();
+  }
+
+  listDeletedTopics(): Set<string> {
+    return new Set(this.deletedTopics.values());
   }
 
   /** Returns the errors, oldest first. */
@@ -109,6 +136,8 @@ export class LastErrors {
 
 function hasContinued({ error, isOpen }: LastError, success: SuccessEvent): boolean {
   if (success.clientId !== error.clientId) return false;
+  // Tests of ACLs use several principals with one client id.
+  if (isDenial(error.errorCode) && success.principal !== error.principal) return false;
   const isSameTopic = error.topic !== null && success.topics.includes(error.topic);
   // The application has asked whether the topic exists.
   if (isSameTopic && success.apiKey === ApiKey.CreateTopics) return true;
@@ -118,5 +147,7 @@ function hasContinued({ error, isOpen }: LastError, success: SuccessEvent): bool
   if (success.apiKey === error.apiKey && isSameSubject) return true;
   if (success.apiKey === error.apiKey && isSameConnection && error.apiKey !== ApiKey.Metadata)
     return true;
+  // A test's producer often has the client id of its consumer.
+  if (error.isOfConsumer && !isSameConnection && PRODUCER_APIS.has(success.apiKey)) return false;
   return !BACKGROUND_APIS.has(success.apiKey) && (isOpen || isSameConnection);
 }

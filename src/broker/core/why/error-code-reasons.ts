@@ -1,6 +1,7 @@
 /** Explains the error codes that a client has received, and checks whether their cause still applies. */
 import { ErrorCode, errorName } from '../../../protocol/error-codes.ts';
 import type { Cause, Reason } from './explanation.ts';
+import { missingTopicFinding } from './finding.ts';
 import { formatAgo, formatCount, formatName, formatPartition, numberText } from './formatting.ts';
 import { missingReason, offlineReason, replicationReason } from './partition-reasons.ts';
 import type { ErrorResponseFacts, WhyView } from './why-view.ts';
@@ -96,13 +97,18 @@ export function errorCodeReason(
   refusal: ErrorResponseFacts,
 ): Reason | null {
   const { api, errorCode, topic, partition, agoMs, count } = refusal;
+  const isGone =
+    errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION &&
+    topic &&
+    view.partitionCountOf(topic) === null;
+  if (isGone) return { ...missingTopicFinding(who, topic), agoMs };
   const found = EXPLAINER_BY_ERROR.get(errorCode)?.(view, refusal) ?? null;
   if (found === null) return null;
   const times = count === 1 ? '' : `${formatCount(count, 'time')}, last `;
   const sentence =
     `${who} received an error from ${api}${topicPartitionText(topic, partition)} ${times}${formatAgo(agoMs)}: ` +
     `${found.why} [${errorName(errorCode)}]`;
-  return { cause: found.cause, sentence, agoMs };
+  return { cause: found.cause, sentence, agoMs, ...(topic && { topic }) };
 }
 
 function topicPartitionText(topic: string | null, partition: number | null): string {

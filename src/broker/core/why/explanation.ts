@@ -1,5 +1,6 @@
 /** The diagnosis of a client, group, transaction or topic: a summary sentence and the reasons why it is blocked. */
 
+import type { Finding } from './finding.ts';
 import { escapeControlCharacters } from './formatting.ts';
 import type { ClientEvent } from './why-view.ts';
 
@@ -49,11 +50,7 @@ export type Cause =
   | 'auditLoss'
   | 'auditRisk';
 
-export type Reason = {
-  readonly cause: Cause;
-  readonly sentence: string;
-  /** The offset that the sentence names, at which a consumer is stuck or resumes. The log may have no record there. */
-  readonly record?: { readonly topic: string; readonly partition: number; readonly offset: number };
+export type Reason = Finding<Cause> & {
   /** The time since the last occurrence, if the reason is an event such as a rejected request. */
   readonly agoMs?: number;
   /** How long the condition has lasted, if it is normal for a short time, such as an open transaction. */

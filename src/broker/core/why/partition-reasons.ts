@@ -1,5 +1,6 @@
 /** Explains why the records of a partition cannot be consumed or are not acknowledged. */
 import type { Reason } from './explanation.ts';
+import { missingTopicFinding, type RecordPlace } from './finding.ts';
 import {
   durationText,
   formatAgo,
@@ -7,7 +8,6 @@ import {
   formatCount,
   formatName,
   formatPartition,
-  numberText,
 } from './formatting.ts';
 import { noLeaderText } from './no-leader.ts';
 import type { PartitionFacts, TopicPartition, WhyView } from './why-view.ts';
@@ -39,6 +39,17 @@ export function readReason(view: WhyView, who: string, position: Position): Reas
   return offset >= highWatermark && highWatermark < endOffset ? replicationReason(facts) : null;
 }
 
+/** Returns the fields of a reason that names a record. */
+export function recordAt(
+  view: WhyView,
+  record: RecordPlace,
+): Pick<Reason, 'record' | 'isRecordMissing'> {
+  const led = view.findPartition(record.topic, record.partition)?.led ?? null;
+  const isOutside =
+    led !== null && (record.offset < led.startOffset || record.offset >= led.endOffset);
+  return isOutside ? { record, isRecordMissing: true } : { record };
+}
+
 function rangeReason(
   who: string,
   { topic, partition, offset, agoMs }: Position,
@@ -47,11 +58,12 @@ function rangeReason(
   // Report nothing if the offset is only a committed offset: the consumer's actual position may be far ahead of it.
   if (agoMs === null) return null;
   const [ends, at] = offset! < startOffset ? ['starts', startOffset] : ['ends', endOffset];
-  const where = `offset ${numberText(offset!)} of ${formatPartition(topic, partition)}`;
+  const where = `offset ${offset} of ${formatPartition(topic, partition)}`;
   const sentence =
-    `${who} fetched ${where} ${formatAgo(agoMs)}, but the log ${ends} at ${numberText(at)}: ` +
+    `${who} fetched ${where} ${formatAgo(agoMs)}, but the log ${ends} at ${at}: ` +
     'auto.offset.reset determines where it resumes; if that is none, reset the offset manually';
-  return { cause: 'offsetOutOfRange', sentence, record: { topic, partition, offset: offset! } };
+  const record = { topic, partition, offset: offset! };
+  return { cause: 'offsetOutOfRange', sentence, record, isRecordMissing: true };
 }
 
 export function missingReason(
@@ -63,17 +75,14 @@ export function missingReason(
   const cause = 'noTopic';
   if (topic === '') {
     const sentence = `${who} requests an unknown topic id: the topic was deleted or recreated`;
-    return { cause, sentence };
+    return { cause, sentence, topic };
   }
   const count = view.partitionCountOf(topic);
-  if (count === null) {
-    const sentence = `${who} requests topic ${formatName(topic)}, which does not exist: create the topic`;
-    return { cause, sentence };
-  }
+  if (count === null) return missingTopicFinding(who, topic);
   if (partition === null || partition < count) return null;
   const name = formatPartition(topic, partition);
   const has = `${formatName(topic)} has ${formatCount(count, 'partition')}`;
-  return { cause, sentence: `${who} requests ${name}, but ${has}` };
+  return { cause, sentence: `${who} requests ${name}, but ${has}`, topic };
 }
 
 /** Returns a reason if the partition is offline, because its log directory has failed or it has no leader. */
@@ -126,12 +135,12 @@ export function transactionReason(view: WhyView, facts: PartitionFacts): Reason 
   const open = view.findOpenTransaction(topic, partition);
   const records = formatCount(led.highWatermark - led.lastStableOffset, 'record');
   const sentence =
-    `${formatPartition(topic, partition)} is readable with read_committed up to offset ${numberText(led.lastStableOffset)}: ` +
+    `${formatPartition(topic, partition)} is readable with read_committed up to offset ${led.lastStableOffset}: ` +
     `${records} ${records.startsWith('1 ') ? 'is' : 'are'} blocked by ${transactionNamed(open)}`;
   return {
     cause: 'openTransaction',
     sentence,
-    record: { topic, partition, offset: led.lastStableOffset },
+    ...recordAt(view, { topic, partition, offset: led.lastStableOffset }),
     ...(open?.openMs != null && { lastedMs: open.openMs }),
   };
 }

@@ -12,6 +12,7 @@ import {
   formatPartition,
   numberText,
 } from './formatting.ts';
+import { recordAt } from './partition-reasons.ts';
 import type { FetchActivity, RedeliveryFacts, TopicPartition, WhyView } from './why-view.ts';
 
 export type StuckRecord = TopicPartition & RedeliveryFacts;
@@ -53,7 +54,11 @@ function redeliveriesOf(view: WhyView, place: TopicPartition): readonly Redelive
  * Returns a reason for each record, beginning with the one that has been repeated for longest. A consumer that restarts
  * or seeks after a failure fetches all its partitions again, so only a client's sole record is named as the cause.
  */
-export function stuckRecordReasons(who: string, records: readonly StuckRecord[]): Reason[] {
+export function stuckRecordReasons(
+  view: WhyView,
+  who: string,
+  records: readonly StuckRecord[],
+): Reason[] {
   const countByClient = new Map<string, number>();
   for (const { clientId } of records)
     countByClient.set(clientId, (countByClient.get(clientId) ?? 0) + 1);
@@ -68,10 +73,10 @@ export function stuckRecordReasons(who: string, records: readonly StuckRecord[])
           ? ''
           : `, or on one in ${formatCount(otherCount, 'other partition')} that it also repeats`;
       const sentence =
-        `${who} ${hasLeft ? 'was' : 'is'} stuck at offset ${numberText(offset)} of ${formatPartition(topic, partition)}: ` +
+        `${who} ${hasLeft ? 'was' : 'is'} stuck at offset ${offset} of ${formatPartition(topic, partition)}: ` +
         `${client === who ? 'it' : client} has fetched that offset ${numberText(count)} times in ${durationText(spanMs)}, ` +
         `last ${formatAgo(agoMs)}, so the application probably fails on that record${others}`;
-      const record = { topic, partition, offset };
-      return reasonOfEvent({ cause: 'stuckRecord', sentence, record }, stuck, topic);
+      const record = recordAt(view, { topic, partition, offset });
+      return reasonOfEvent({ cause: 'stuckRecord', sentence, ...record, agoMs }, stuck, topic);
     });
 }

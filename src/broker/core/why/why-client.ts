@@ -1,7 +1,7 @@
 /**
  * Explains why a client cannot consume or produce: denied operations, error responses, and requests that are waiting.
  */
-import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { ErrorCode, errorName } from '../../../protocol/error-codes.ts';
 import { errorCodeReason } from './error-code-reasons.ts';
 import { type Explanation, explanation, type Reason, reasonOfEvent } from './explanation.ts';
 import { fetchActivityOf } from './fetch-activity.ts';
@@ -36,7 +36,7 @@ export function whyClient(view: WhyView, client: ClientFacts): Explanation {
   const canStall =
     retried.every((it) => it.hasLeft) && !BROKER_READER_PATTERN.test(client.clientId);
   const reasons = [
-    ...stuckRecordReasons(who, retried),
+    ...stuckRecordReasons(view, who, retried),
     ...closings.map((closing) => closedReason(who, client, closing)),
     ...denials.map((denial) => deniedReason(who, client, denial)),
     ...fetches.flatMap((fetch) => fetchReasons(view, who, fetch)),
@@ -45,7 +45,8 @@ export function whyClient(view: WhyView, client: ClientFacts): Explanation {
     canStall ? busyReason(view, who, reader, reader.fetchByPartition.values()) : null,
     ...refusals.map((refusal) => {
       const reason = refusal.isOver ? null : errorCodeReason(view, who, refusal);
-      return reason && reasonOfEvent(reason, refusal, refusal.topic);
+      const response = { clientId: client.clientId, error: errorName(refusal.errorCode) };
+      return reason && reasonOfEvent({ ...reason, response }, refusal, refusal.topic);
     }),
   ];
   const about = [
@@ -91,20 +92,41 @@ function statusText(who: string, client: ClientFacts): string {
   );
 }
 
-function closedReason(who: string, { host }: ClientFacts, closing: ClosedConnectionFacts): Reason {
+function closedReason(
+  who: string,
+  { clientId, host }: ClientFacts,
+  closing: ClosedConnectionFacts,
+): Reason {
   const { listener, reason, agoMs, count } = closing;
   const times = count === 1 ? '' : `${formatCount(count, 'time')}, last `;
   const from = who === host ? '' : ` from ${host}`;
   const sentence = `${who}${from} was rejected by listener ${listener} ${times}${formatAgo(agoMs)}: ${reason}`;
-  return reasonOfEvent({ cause: 'turnedAway', sentence, agoMs }, closing);
+  // A failed authentication is the only rejection with a response.
+  const response = { clientId, error: errorName(ErrorCode.SASL_AUTHENTICATION_FAILED) };
+  return reasonOfEvent(
+    { cause: 'turnedAway', sentence, agoMs, ...(closing.isAuthentication && { response }) },
+    closing,
+  );
 }
 
-function deniedReason(who: string, { principal }: ClientFacts, denial: DenialFacts): Reason {
+function deniedReason(
+  who: string,
+  { clientId, principal }: ClientFacts,
+  denial: DenialFacts,
+): Reason {
   const { operation, resourceType, resourceName, isByAcl, agoMs } = denial;
   const what = `${operation} ${resourceType.toLowerCase().replaceAll('_', ' ')} ${formatName(resourceName)}`;
   const why = isByAcl ? 'an ACL denies it' : 'no ACL allows it';
   const sentence = `${who}, as ${formatName(principal)}, is not authorized to ${what}: ${why} (requested ${formatAgo(agoMs)})`;
-  return reasonOfEvent({ cause: 'denied', sentence, agoMs }, denial, resourceName);
+  const reason: Reason = {
+    cause: 'denied',
+    sentence,
+    agoMs,
+    response: { clientId, error: `${resourceType}_AUTHORIZATION_FAILED` },
+    ...(resourceType === 'TOPIC' && { topic: resourceName }),
+    ...(resourceType === 'GROUP' && { group: resourceName }),
+  };
+  return reasonOfEvent(reason, denial, resourceName);
 }
 
 function fetchReasons(view: WhyView, who: string, fetch: FetchFacts): (Reason | null)[] {

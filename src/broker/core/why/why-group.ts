@@ -5,13 +5,7 @@
 import type { GroupStatus } from '../group/group-status.ts';
 import { type Explanation, explanation, type Reason } from './explanation.ts';
 import { fetchedPartitionKey } from './fetch-activity.ts';
-import {
-  durationText,
-  formatCount,
-  formatName,
-  formatPartition,
-  numberText,
-} from './formatting.ts';
+import { durationText, formatCount, formatName, formatPartition } from './formatting.ts';
 import {
   idleMemberReasons,
   isUnresponsive,
@@ -22,7 +16,7 @@ import {
   unresponsiveReasons,
 } from './member-reasons.ts';
 import type { GroupFacts } from './node-facts.ts';
-import { missingReason, readReason } from './partition-reasons.ts';
+import { missingReason, readReason, recordAt } from './partition-reasons.ts';
 import {
   busyReason,
   lagOf,
@@ -64,7 +58,7 @@ export function whyGroup(
   const retrying = stuck.filter((it) => !it.hasLeft);
   const reasons: Reason[] = [
     ...findings,
-    ...stuckRecordReasons(formatName(groupId), stuck),
+    ...stuckRecordReasons(view, formatName(groupId), stuck),
     ...(retrying.length > 0 ? [] : abandonedReasons(view, group, progress)),
     ...rebalanceReasons(group, members),
     ...unresponsiveReasons(group, members),
@@ -165,11 +159,11 @@ function abandonedReasons(
   const place = formatPartition(topic, partition);
   const next =
     offset < startOffset
-      ? `resumes according to auto.offset.reset, because ${place} now starts at offset ${numberText(startOffset)} ` +
-        `and the committed offset is ${numberText(offset)}`
-      : `resumes at offset ${numberText(offset)} of ${place}, which ends at ${numberText(highWatermark)}`;
+      ? `resumes according to auto.offset.reset, because ${place} now starts at offset ${startOffset} ` +
+        `and the committed offset is ${offset}`
+      : `resumes at offset ${offset} of ${place}, which ends at ${highWatermark}`;
   const sentence = `${formatName(groupId)} ${has}: the next member ${next}`;
-  return [{ cause: 'noMembers', sentence, record: { topic, partition, offset } }];
+  return [{ cause: 'noMembers', sentence, ...recordAt(view, { topic, partition, offset }) }];
 }
 
 /** Describes a group without calling it idle or caught up, which only its hidden topics could confirm. */
@@ -211,7 +205,7 @@ function statusText(
   ].filter((it) => it !== null);
   if (most !== null) {
     const { topic, partition, offset } = most;
-    const where = `${formatPartition(topic, partition)} from offset ${numberText(offset)}`;
+    const where = `${formatPartition(topic, partition)} from offset ${offset}`;
     return [
       `${who} is consuming ${where}, with ${formatCount(unread, 'unread record')}`,
       ...unknown,

@@ -136,6 +136,8 @@ export type ErrorResponseFacts = Repeated & {
 export type ClosedConnectionFacts = Repeated & {
   readonly listener: string;
   readonly reason: string;
+  /** Whether the client has failed to authenticate. The facts of earlier releases omit it. */
+  readonly isAuthentication?: boolean;
 };
 
 export type DenialFacts = ClientEvent & {

@@ -121,7 +121,7 @@ function addCompactionFacts(
 }
 
 function noteDelivered(
-  { connections, redeliveries, nowMs }: RecordPorts,
+  { connections, redeliveries, clientWatch, nowMs }: RecordPorts,
   ticket: number,
   { items }: FetchPlan,
   answers: PartitionResponses,
@@ -134,6 +134,7 @@ function noteDelivered(
     const records = answers[i]?.records ?? NO_RECORDS;
     if (partition === null || records === NO_RECORDS) continue;
     redeliveries.note(partition, fetchOffset, requester, nowMs);
+    clientWatch?.onDelivery(requester.connectionId, partition, fetchOffset);
   }
 }
 

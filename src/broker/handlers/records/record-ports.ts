@@ -59,6 +59,10 @@ export interface RecordPorts extends HandlerPorts {
   /** Null outside tests. */
   readonly faultPort: FetchWaitPort | null;
   readonly redeliveries: Redeliveries;
+  /** Null outside tests. */
+  readonly clientWatch: {
+    onDelivery(connectionId: number, partition: Partition, offset: number): void;
+  } | null;
   readonly refusedBatches: RefusedBatches;
   readonly produceWatch: ProduceCounters;
   /** The transaction coordinator. Produce uses it to verify that a partition belongs to a producer's transaction. */

@@ -35,6 +35,7 @@ import type {
   OffsetFetchResponse,
 } from '../../../protocol/generated/offset-fetch.ts';
 import type { ProduceRequest } from '../../../protocol/generated/produce.ts';
+import type { ShareFetchResponse } from '../../../protocol/generated/share-fetch.ts';
 import type { StreamsGroupHeartbeatRequest } from '../../../protocol/generated/streams-group-heartbeat.ts';
 import { LATEST_TIMESTAMP } from '../../../protocol/list-offsets-timestamps.ts';
 import { ProtocolError } from '../../../protocol/protocol-error.ts';
@@ -51,6 +52,8 @@ import {
 import type { NodeView } from '../../node/node-view.ts';
 import type { Partition } from '../../replication/partition.ts';
 import type { PartitionTable } from '../../replication/partition-table.ts';
+import { confirmDeliveries, finishDeliveries, noteDelivery } from './deliveries.ts';
+import { GroupPresence } from './group-presence.ts';
 import { GroupStarts } from './group-starts.ts';
 import { Outcomes } from './outcomes.ts';
 import { WatchedConnection } from './watched-connection.ts';
@@ -71,12 +74,14 @@ export class ClientWatch {
   private readonly connections: Map<number, WatchedConnection> = new Map();
   private readonly outcomes: Outcomes;
   private readonly groupStarts: GroupStarts;
+  private readonly presence: GroupPresence;
 
   constructor(broker: WatchPorts, emit: ClientEventListener) {
     this.broker = broker;
     this.emit = emit;
     this.outcomes = new Outcomes(broker, emit);
     this.groupStarts = new GroupStarts(broker);
+    this.presence = new GroupPresence(broker, emit);
   }
 
   onRequest(context: RequestContext, request: object): void {
@@ -87,11 +92,14 @@ export class ClientWatch {
       from = new WatchedConnection(this.broker.nodeId, context, request);
       this.connections.set(requester.connectionId, from);
     } else if (apiKey === ApiKey.ApiVersions) from.identify(context, request);
+    from.principal = requester.principal;
     from.group = null;
     from.onResponse = null;
     if (apiKey === ApiKey.Produce) this.onProduce(from, request as ProduceRequest);
     else if (apiKey === ApiKey.CreateTopics) this.onCreateTopics(request as CreateTopicsRequest);
     else if (apiKey === ApiKey.DeleteTopics) this.onDeleteTopics(request as DeleteTopicsRequest);
+    else if (apiKey === ApiKey.OffsetCommit && !from.isApplication)
+      this.presence.onCommit((request as { groupId: string }).groupId);
     else if (from.isApplication) this.onApplicationRequest(from, context, request);
   }
 
@@ -125,6 +133,12 @@ export class ClientWatch {
     }
   }
 
+  /** Notes a Fetch response with records. */
+  onDelivery(connectionId: number, partition: Partition, offset: number): void {
+    const from = this.connections.get(connectionId);
+    if (from?.isApplication) noteDelivery(from, partition, offset, this.emit);
+  }
+
   onShareStart(group: string, { topic, partitionIndex }: Partition, offset: number): void {
     this.emit({ kind: 'shareStart', group, topic, partition: partitionIndex, offset });
   }
@@ -132,7 +146,10 @@ export class ClientWatch {
   onConnectionClosed(connectionId: number): void {
     const from = this.connections.get(connectionId);
     this.connections.delete(connectionId);
-    if (from?.hasHadError) this.emit({ kind: 'closed', connection: from.sender.connection });
+    if (from === undefined) return;
+    finishDeliveries(from, this.emit);
+    for (const group of from.memberships) this.presence.onLeave(from, group);
+    if (from.hasHadError) this.emit({ kind: 'closed', connection: from.sender.connection });
   }
 
   private onApplicationRequest(
@@ -141,10 +158,14 @@ export class ClientWatch {
     request: object,
   ): void {
     if (context.apiKey === ApiKey.Fetch) {
+      from.isOfConsumer = true;
+      confirmDeliveries(from, this.emit);
       this.onFetch(from, request as FetchRequest);
       return;
     }
     from.group = (request as { groupId?: string }).groupId || null;
+    from.isOfConsumer ||= from.group !== null;
+    if (from.group !== null) this.onGroupRequest(from, context.apiKey, from.group, request);
     switch (context.apiKey) {
       case ApiKey.Metadata:
         this.onMetadata(from, context.apiVersion, request as MetadataRequest);
@@ -173,7 +194,57 @@ export class ClientWatch {
     }
   }
 
-  private onProduce(from: WatchedConnection, { topicData }: ProduceRequest): void {
+  private onGroupRequest(
+    from: WatchedConnection,
+    apiKey: number,
+    group: string,
+    request: object,
+  ): void {
+    switch (apiKey) {
+      case ApiKey.JoinGroup:
+      case ApiKey.Heartbeat:
+        this.presence.onMember(from, group);
+        return;
+      case ApiKey.ConsumerGroupHeartbeat:
+      case ApiKey.StreamsGroupHeartbeat:
+        if ((request as { memberEpoch: number }).memberEpoch < 0) this.onLeave(from, group);
+        else this.presence.onMember(from, group);
+        return;
+      case ApiKey.LeaveGroup:
+        this.onLeave(from, group);
+        return;
+      case ApiKey.OffsetCommit:
+      case ApiKey.TxnOffsetCommit:
+        this.presence.onCommit(group);
+        return;
+      case ApiKey.ShareFetch:
+        if (from.acquiredFor !== group) this.onShareFetch(from, group);
+        return;
+      default:
+        return;
+    }
+  }
+
+  /** A consumer that has left may keep its connections, and any of those with its client id may be its own. */
+  private onLeave(from: WatchedConnection, group: string): void {
+    for (const it of this.connections.values()) {
+      if (it.clientId !== from.clientId) continue;
+      finishDeliveries(it, this.emit);
+      it.unconfirmed ??= [];
+    }
+    this.presence.onLeave(from, group);
+  }
+
+  private onShareFetch(from: WatchedConnection, group: string): void {
+    from.onResponse = ({ responses }: ShareFetchResponse) => {
+      if (!responses.some((it) => it.partitions.some((it) => it.acquiredRecords.length > 0)))
+        return;
+      from.acquiredFor = group;
+      this.emit({ kind: 'shareReceived', group });
+    };
+  }
+
+  private onProduce(from: WatchedConnection, { topicData, transactionalId }: ProduceRequest): void {
     let offsets: PartitionOffset[] | undefined;
     for (const { name, topicId, partitionData } of topicData) {
       for (const { index } of partitionData) {
@@ -184,7 +255,13 @@ export class ClientWatch {
         offsets.push({ topic: it.topic, partition: index, offset: it.log.logEndOffset });
       }
     }
-    if (offsets !== undefined) this.emit({ kind: 'written', ...from.sender, offsets });
+    if (offsets === undefined) return;
+    this.emit({
+      kind: 'written',
+      ...from.sender,
+      offsets,
+      isTransactional: transactionalId !== null,
+    });
   }
 
   private onFetch(from: WatchedConnection, { topics }: FetchRequest): void {
@@ -212,6 +289,7 @@ export class ClientWatch {
   }
 
   private onMetadata(from: WatchedConnection, apiVersion: number, request: MetadataRequest): void {
+    from.isOfConsumer ||= !request.allowAutoTopicCreation && Boolean(request.topics?.length);
     // With ZooKeeper, Apache Kafka returns LEADER_NOT_AVAILABLE instead, which KafkaJS retries.
     if (!request.allowAutoTopicCreation || this.broker.config.boolean('odradek.strict.zookeeper'))
       return;
@@ -231,6 +309,7 @@ export class ClientWatch {
     const group = request.coordinatorKeys[0] ?? request.key;
     if (request.keyType !== GROUP_KEY_TYPE) return;
     from.group = group;
+    from.isOfConsumer = true;
     if (this.broker.groups.topic.partitionCount > 0) return;
     from.onResponse = (response: FindCoordinatorResponse) => {
       if ((response.coordinators[0] ?? response).errorCode === ErrorCode.NONE)

@@ -47,12 +47,14 @@ export class Outcomes {
     this.emit({
       kind: 'error',
       ...from.sender,
+      principal: from.principal,
       apiKey,
       errorCode: error.errorCode,
       topic: this.topicOf(error),
       partition: error.partition,
       group: from.group,
       message: error.message?.slice(0, MESSAGE_CHARS_MAX) ?? null,
+      isOfConsumer: from.isOfConsumer,
       isRetriedHere:
         apiKey === ApiKey.Metadata && hasOneBroker && hasTrait(from.library, 'keepsConnection'),
     });
@@ -70,7 +72,8 @@ export class Outcomes {
     const topics = successfulTopics(apiKey, response, TOPICS_MAX).flatMap(
       (it) => this.topicOf(it) ?? [],
     );
-    this.emit({ kind: 'success', ...from.sender, apiKey, topics, group: from.group });
+    const { sender, principal, group } = from;
+    this.emit({ kind: 'success', ...sender, principal, apiKey, topics, group });
   }
 
   private topicOf({ topic, topicId }: Pick<LocatedError, 'topic' | 'topicId'>): string | null {

@@ -9,13 +9,14 @@ import {
   libraryNamed,
 } from '../../../protocol/libraries/known-clients.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
-import type { Sender } from '../../core/hints/client-events.ts';
+import type { PartitionOffset, Sender } from '../../core/hints/client-events.ts';
 import type { Partition } from '../../replication/partition.ts';
 
 export class WatchedConnection {
   private readonly connection: string;
-  private clientId: string = '';
+  clientId: string = '';
   library: ClientLibrary | null = null;
+  principal: string = '';
   /** False for Odradek's own clients, such as the test helpers. Only the topics and records that they create count. */
   isApplication: boolean = true;
   /** The group in the pending request. A connection has one request in flight, or several Produce requests. */
@@ -24,6 +25,8 @@ export class WatchedConnection {
   onResponse: ((response: never) => void) | null = null;
   /** The ticket of the last response that fault injection has changed. */
   faultyTicket: number = 0;
+  /** Whether it has fetched, named a group, or declined the creation of a topic, as librdkafka's consumer does. */
+  isOfConsumer: boolean = false;
   hasHadError: boolean = false;
   /** The last reported error, until a success has been reported. */
   lastError: { readonly key: string; readonly atMs: number } | null = null;
@@ -33,6 +36,17 @@ export class WatchedConnection {
   readonly written: WeakSet<Partition> = new WeakSet();
   /** The lowest offset that the connection has fetched from each partition. */
   readonly fetched: WeakMap<Partition, number> = new WeakMap();
+  /** The offsets that the connection is receiving from each partition. */
+  readonly received: Map<Partition, PartitionOffset & { endOffset: number }> = new Map();
+  /**
+   * Not null from when a member with this client id has left until the next Fetch request. It collects the deliveries in
+   * between, because a closed consumer's last Fetch request may get records that the application never sees.
+   */
+  unconfirmed: (readonly [partition: Partition, offset: number])[] | null = null;
+  /** The groups in which the connection belongs to a member. */
+  readonly memberships: Set<string> = new Set();
+  /** The share group for which the connection has last acquired records. */
+  acquiredFor: string | null = null;
 
   constructor(nodeId: number, context: RequestContext, request: object) {
     this.connection = `${nodeId}/${context.requester.connectionId}`;

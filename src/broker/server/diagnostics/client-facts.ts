@@ -70,7 +70,15 @@ export function findClients(broker: RequestPorts, nowMs: number): ClientFacts[] 
     if (hasReconnected && closing.kind !== 'version') continue;
     const { closings } = found.find(clientId, host, ANONYMOUS_PRINCIPAL);
     const isBack = hasReconnected || isReconnecting(clientId, recurrence, nowMs);
-    closings.unshift({ listener: listenerName, reason, count, agoMs, hasLeft: !isBack });
+    const isAuthentication = closing.kind === 'authentication';
+    closings.unshift({
+      listener: listenerName,
+      reason,
+      count,
+      agoMs,
+      hasLeft: !isBack,
+      isAuthentication,
+    });
   }
   for (const denial of broker.access.recentDenials()) {
     const { clientId, requester, operation, type, name, recurrence, ruleOf } = denial;

@@ -92,13 +92,15 @@ function ReasonList({ name, reasons, isBrief }: ReasonListProps): JSX.Element {
   );
 }
 
-function Sentence({ sentence, record }: FindingReason): JSX.Element {
+function Sentence({ sentence, record, isRecordMissing }: FindingReason): JSX.Element {
   return (
     <>
       <span>
         <Name text={sentence} />
       </span>{' '}
-      {record !== undefined && <a href={linkToRecord(record)}>Show the record</a>}
+      {record !== undefined && !isRecordMissing && (
+        <a href={linkToRecord(record)}>Show the record</a>
+      )}
     </>
   );
 }

@@ -9,8 +9,10 @@ from typing import Any
 from urllib.parse import quote, urlencode, urlsplit
 
 from . import _json
-from ._errors import OdradekError, WaitError
+from ._errors import OdradekError, WaitError, is_own_error
 from ._security import Security
+
+__tracebackhide__ = is_own_error
 
 _WAIT_SECONDS_MAX = 60
 # The broker ends every wait within 60 s. This limit only detects a broker that hangs.

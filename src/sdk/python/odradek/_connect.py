@@ -1,5 +1,8 @@
 from ._api import Api, segment, text
+from ._errors import is_own_error
 from ._records import Config
+
+__tracebackhide__ = is_own_error
 
 
 class Connector:

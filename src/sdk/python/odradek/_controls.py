@@ -5,8 +5,10 @@ from datetime import datetime, timedelta
 from pathlib import Path
 
 from ._api import Api
-from ._errors import OdradekError
+from ._errors import OdradekError, is_own_error
 from ._records import epoch_ms
+
+__tracebackhide__ = is_own_error
 
 
 class Clock:

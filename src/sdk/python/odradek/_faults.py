@@ -3,7 +3,10 @@ from dataclasses import dataclass
 from typing import Any, Literal
 
 from ._api import Api
+from ._errors import is_own_error
 from ._json import without_none
+
+__tracebackhide__ = is_own_error
 
 
 class Fault:

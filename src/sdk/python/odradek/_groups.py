@@ -4,8 +4,11 @@ from datetime import datetime
 from typing import Literal
 
 from ._api import Api, segment
+from ._errors import is_own_error
 from ._json import without_none
 from ._records import epoch_ms
+
+__tracebackhide__ = is_own_error
 
 
 @dataclass(frozen=True)

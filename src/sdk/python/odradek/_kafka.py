@@ -10,13 +10,15 @@ from ._api import Api, check_timeout, segment, text
 from ._audit import AuditReport, parse_audit
 from ._connect import Connector
 from ._controls import Broker, Clock, Snapshot
-from ._errors import OdradekError, OdradekWarning
+from ._errors import OdradekError, OdradekWarning, is_own_error
 from ._faults import Faults, Request, parse_request
 from ._groups import Group
 from ._host import HostedBroker, start_broker
 from ._process import BrokerProcess
 from ._records import Config, Headers, Record, StoredRecord, Topic, parse_record, record_body, topic_body
 from ._security import Security, user_options
+
+__tracebackhide__ = is_own_error
 
 # Seeding must not fail on a busy machine just because the test wants short waits.
 _SEED_SECONDS_MAX = 60
@@ -287,10 +289,13 @@ class Kafka:
         """Ends the network partition."""
         self._api.call("POST", "heal")
 
-    def report(self) -> str:
-        """Describes the recent client requests, the pending requests, and the broker's warnings. It never raises."""
+    def report(self, *, new_causes_only: bool = False) -> str:
+        """Describes recent and pending requests, the possible causes, and the broker's warnings. It never raises.
+
+        :param new_causes_only: Omits the possible causes that the error of the last failed wait has named.
+        """
         try:
-            requests: str = self._api.call("GET", "report")["report"]
+            requests: str = self._api.call("GET", "report", newCausesOnly=new_causes_only or None)["report"]
         except OdradekError as error:
             return str(error)
         log = self._process.log()

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
+from ._errors import WaitError
 from ._kafka import Kafka, start
 
 if TYPE_CHECKING:
@@ -34,11 +35,14 @@ def kafka(request: pytest.FixtureRequest) -> Iterator[Kafka]:
 
 
 @pytest.hookimpl(hookwrapper=True)
-def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Result[pytest.TestReport], None]:
+def pytest_runtest_makereport(
+    item: pytest.Item, call: pytest.CallInfo[None]
+) -> Generator[None, Result[pytest.TestReport], None]:
     report = (yield).get_result()
     if not report.failed or report.when == "teardown":
         return
     # `funcargs` has the brokers of the user's own fixtures, but is incomplete if a fixture has failed.
     values = [item.stash.get(_BROKER, None), *(getattr(item, "funcargs", None) or {}).values()]
+    is_wait = call.excinfo is not None and call.excinfo.errisinstance(WaitError)
     for broker in dict.fromkeys(value for value in values if isinstance(value, Kafka)):
-        report.sections.append((f"Kafka broker {broker.bootstrap_servers}", broker.report()))
+        report.sections.append((f"Kafka broker {broker.bootstrap_servers}", broker.report(new_causes_only=is_wait)))

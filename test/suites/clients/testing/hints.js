@@ -74,14 +74,15 @@ async function checkSkips([client, [command, args], types]) {
   const environment = { BOOTSTRAP: kafka.bootstrapServers };
   const program = new Program(client, [command, [...args, ...types]], environment);
   try {
-    // A report names three groups and counts the others.
+    // A report names five groups and counts the others.
     const skipCount = () => {
-      const lines = kafka.report().match(/^.* skipped offset 0, .*$/gm) ?? [];
-      return lines.length + Number(/and (\d+) more like this/.exec(lines.at(-1))?.[1] ?? 0);
+      const report = kafka.report();
+      const lines = report.match(/^.* skipped offset 0, .*$/gm) ?? [];
+      return lines.length + Number(/Possible causes:.*… and (\d+) more$/s.exec(report)?.[1] ?? 0);
     };
     const wanted = () => `a line for each of ${groups}: ${kafka.report()}`;
     await until(wanted, timeoutMs, () => skipCount() === groups.length);
-    assert.doesNotMatch(kafka.report(), /the last response/);
+    assert.doesNotMatch(kafka.report(), /the last response|not exist/);
   } finally {
     await program.kill();
     await kafka.stop();

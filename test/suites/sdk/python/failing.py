@@ -5,7 +5,7 @@ import signal
 from pathlib import Path
 
 import pytest
-from confluent_kafka import Producer
+from confluent_kafka import Consumer, Producer
 
 
 @pytest.fixture
@@ -26,6 +26,13 @@ def test_fails(kafka, sent):
 
 def test_fails_in_setup(broken):
     pass
+
+
+def test_waits(kafka, sent):
+    consumer = Consumer({"bootstrap.servers": kafka.bootstrap_servers, "group.id": "billing"})
+    consumer.subscribe(["order"])
+    assert consumer.poll(60).error()
+    kafka.records("bills", count=1, timeout=0.1)
 
 
 def test_killed(kafka):

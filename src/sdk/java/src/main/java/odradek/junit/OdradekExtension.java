@@ -68,7 +68,9 @@ final class OdradekExtension implements ParameterResolver, BeforeEachCallback, A
         Held current = context.getStore(NAMESPACE).get(CURRENT, Held.class);
         if (current != null && !(failure instanceof TestAbortedException)) {
             TestBroker broker = current.broker();
-            System.err.println(broker + " when " + context.getDisplayName() + " failed:\n" + broker.report());
+            // The exception of a wait has its own possible causes.
+            String report = broker.report(failure instanceof WaitException);
+            System.err.println(broker + " when " + context.getDisplayName() + " failed:\n" + report);
         }
         throw failure;
     }

@@ -218,10 +218,15 @@ public final class TestBroker implements AutoCloseable {
         api.call("POST", "heal", null);
     }
 
-    /** Describes the recent client requests, the pending requests, and the broker's warnings. It never throws. */
+    /** Describes the recent and the pending requests, the possible causes, and the broker's warnings. It never throws. */
     public String report() {
+        return report(false);
+    }
+
+    String report(boolean newCausesOnly) {
         try {
-            String requests = Json.string(api.call("GET", "report", null), "report");
+            String path = newCausesOnly ? "report?newCausesOnly=true" : "report";
+            String requests = Json.string(api.call("GET", path, null), "report");
             String log = api.process().log();
             return log.isEmpty() ? requests : requests + "\nBroker log:\n" + log;
         } catch (OdradekException error) {

@@ -1,0 +1,109 @@
+/** Turns hints into findings. Each names the client, the topic or group, and what to try. */
+import { ApiKey, apiName } from '../../../protocol/api-keys.ts';
+import { ErrorCode, errorName } from '../../../protocol/error-codes.ts';
+import { errorMessageOf } from '../../../protocol/error-messages.ts';
+import { termsOf } from '../../../protocol/libraries/known-clients.ts';
+import { didYouMean, type Finding, missingTopicFinding } from '../why/finding.ts';
+import { formatName, formatPartition, numberText } from '../why/formatting.ts';
+import { type ErrorEvent, KAFKA_INITIAL_DELAY_MS, type LateMemberEvent } from './client-events.ts';
+import { isDenial } from './last-errors.ts';
+import type { LenientCall } from './lenient-calls.ts';
+import type { Misspelling } from './misspelled-topics.ts';
+import type { Skip } from './skipped-records.ts';
+import type { UncommittedRecord } from './uncommitted-records.ts';
+
+const OUT_OF_RANGE =
+  'the offset lies outside the log, because its record was deleted or has not been written. ' +
+  'auto.offset.reset determines where the consumer resumes';
+
+export function lenientCallFinding({ clientId, call, subject }: LenientCall): Finding {
+  const { name, outcome = 'fails on Apache Kafka, unless the application retries it' } = call;
+  const when =
+    'topic' in subject
+      ? `before topic ${formatName(subject.topic)} existed`
+      : `for group ${formatName(subject.group)} before the cluster had a group coordinator`;
+  return {
+    cause: 'lenientCall',
+    sentence: `${clientText(clientId)} used ${name} ${when}: this call ${outcome}`,
+    ...subject,
+    remedy: { kind: 'useStrictMode', topic: 'topic' in subject ? subject.topic : null },
+  };
+}
+
+export function errorFinding(error: ErrorEvent): Finding {
+  const { clientId, apiKey, errorCode, topic, group } = error;
+  const subjects = [topic && `topic ${formatName(topic)}`, group && `group ${formatName(group)}`];
+  const about = subjects.filter(Boolean).join(' and ');
+  const name = errorName(errorCode);
+  const text = errorText(error);
+  const explained = text === name ? '' : `: ${text.replace(/\.$/, '')}`;
+  return {
+    cause: 'lastError',
+    sentence:
+      `the last response to ${clientText(clientId)} was ${name}, ` +
+      `from ${apiName(apiKey)}${about && ` for ${about}`}${explained}`,
+    ...(topic && { topic }),
+    ...(group && { group }),
+    response: { clientId, error: name },
+  };
+}
+
+function errorText({ apiKey, errorCode, principal, message }: ErrorEvent): string {
+  if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE && apiKey === ApiKey.Fetch) return OUT_OF_RANGE;
+  if (isDenial(errorCode))
+    return `no ACL allows this request for ${formatName(principal)}, or one denies it`;
+  return message || errorMessageOf(errorCode);
+}
+
+export function skipFinding(skip: Skip): Finding {
+  const { groups, clientId, library, topic, partition, fromOffset, endOffset } = skip;
+  const names = groups.map(formatName).join(' or ');
+  const offsets =
+    endOffset - fromOffset === 1
+      ? `offset ${fromOffset}, which was`
+      : `offsets ${fromOffset} to ${endOffset - 1}, which were`;
+  const skipped = `started at the end of ${formatPartition(topic, partition)} and skipped ${offsets} written during this run`;
+  const subject = { cause: 'skippedRecords', topic, group: groups[0]! };
+  if (clientId === null) {
+    const sentence =
+      `share group ${names} ${skipped}. Produce after the consumer's first fetch, ` +
+      'or set the group config share.auto.offset.reset=earliest';
+    return { ...subject, sentence };
+  }
+  const sentence = `group ${names} (${clientText(clientId)}) ${skipped}`;
+  const { firstFetch, earliest } = termsOf(library);
+  return { ...subject, sentence, remedy: { kind: 'awaitConsumer', firstFetch, earliest } };
+}
+
+export function lateMemberFinding({ clientId, group, afterMs, config }: LateMemberEvent): Finding {
+  return {
+    cause: 'lateMember',
+    sentence:
+      `${clientText(clientId)} joined the new group ${formatName(group)} ${numberText(afterMs)} ms after its first member, ` +
+      'too late for the first assignment: Apache Kafka would have waited for it, ' +
+      'unless the test starts it only after that assignment',
+    group,
+    remedy: { kind: 'delayRebalance', config, delayMs: KAFKA_INITIAL_DELAY_MS },
+  };
+}
+
+export function misspellingFinding(misspelling: Misspelling, isPast: boolean): Finding {
+  const { clientId, group, topic, likelyTopic, isCreated } = misspelling;
+  const who = group === null ? clientText(clientId) : `group ${formatName(group)}`;
+  const sentence = isCreated
+    ? `${who} reads ${formatName(topic)}, which its subscription created and which is empty. ${didYouMean(likelyTopic)}`
+    : missingTopicFinding(who, topic, { isPast, likelyTopic }).sentence;
+  return { cause: 'misspelledTopic', sentence, topic, ...(group && { group }) };
+}
+
+export function uncommittedFinding({ group, record }: UncommittedRecord): Finding {
+  const { topic, partition, offset } = record;
+  const sentence =
+    `group ${formatName(group)} received offset ${offset} of ${formatPartition(topic, partition)}, ` +
+    'and left without a commit';
+  return { cause: 'leftUncommitted', sentence, topic, group, record };
+}
+
+export function clientText(clientId: string): string {
+  return clientId === '' ? 'a client without id' : `client ${formatName(clientId)}`;
+}

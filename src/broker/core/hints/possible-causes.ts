@@ -1,0 +1,265 @@
+/**
+ * Selects the possible causes of a failed test from the hints and from what `odradek why` finds. It omits what the run has
+ * refuted, states each problem once, and puts the likeliest first.
+ */
+import { ApiKey } from '../../../protocol/api-keys.ts';
+import { ErrorCode, errorName } from '../../../protocol/error-codes.ts';
+import type { Cause, Explanation, Reason } from '../why/explanation.ts';
+import { type Advice, type Finding, missingTopicFinding, renderFinding } from '../why/finding.ts';
+import { failureFindings, withoutTeardown } from '../why/findings.ts';
+import { formatName, numberText } from '../why/formatting.ts';
+import type { ClusterFacts } from '../why/node-facts.ts';
+import { explainAll } from '../why/subjects.ts';
+import { type ErrorEvent, keyOf } from './client-events.ts';
+import {
+  clientText,
+  errorFinding,
+  lateMemberFinding,
+  lenientCallFinding,
+  misspellingFinding,
+  skipFinding,
+  uncommittedFinding,
+} from './hint-findings.ts';
+import type { HintFindings, LastResponse } from './hints.ts';
+import { missingTopicOf } from './misspelled-topics.ts';
+import type { Skip } from './skipped-records.ts';
+
+/** The number of findings that a report lists. */
+const LISTED_MAX = 5;
+/** A rebalance that has lasted less than this has not blocked a test yet. */
+const REBALANCE_MS = 1000;
+
+/**
+ * The likelihood of a cause, highest first. A problem that no client is told about comes before an error, because healthy
+ * tests provoke errors on purpose, above all those of the admin APIs.
+ */
+const Rank = {
+  BROKER: 0,
+  STUCK: 1,
+  UNREAD: 2,
+  ERROR: 3,
+  UNCOMMITTED: 4,
+  BLOCKED: 5,
+  NEVER_COMMITTED: 6,
+  ADMIN_ERROR: 7,
+  TIMING: 8,
+  HARMLESS: 9,
+} as const;
+
+const RANK_BY_CAUSE: Partial<Record<Cause, number>> = {
+  noController: Rank.BROKER,
+  brokerDown: Rank.BROKER,
+  brokerUnreachable: Rank.BROKER,
+  noLeader: Rank.BROKER,
+  logDirectoryFailed: Rank.BROKER,
+  stuckRecord: Rank.STUCK,
+  noTopic: Rank.ERROR,
+  turnedAway: Rank.ERROR,
+  noPartitionLeft: Rank.HARMLESS,
+  volumeUnused: Rank.HARMLESS,
+  auditRisk: Rank.HARMLESS,
+};
+
+/** The APIs whose errors stop a producer or a consumer. */
+const DATA_APIS: ReadonlySet<number> = new Set([
+  ApiKey.SaslHandshake,
+  ApiKey.SaslAuthenticate,
+  ApiKey.Metadata,
+  ApiKey.Produce,
+  ApiKey.InitProducerId,
+  ApiKey.AddPartitionsToTxn,
+  ApiKey.AddOffsetsToTxn,
+  ApiKey.TxnOffsetCommit,
+  ApiKey.EndTxn,
+  ApiKey.Fetch,
+  ApiKey.ListOffsets,
+  ApiKey.FindCoordinator,
+  ApiKey.JoinGroup,
+  ApiKey.SyncGroup,
+  ApiKey.Heartbeat,
+  ApiKey.OffsetFetch,
+  ApiKey.OffsetCommit,
+  ApiKey.ConsumerGroupHeartbeat,
+  ApiKey.StreamsGroupHeartbeat,
+  ApiKey.ShareGroupHeartbeat,
+  ApiKey.ShareFetch,
+]);
+
+export type PossibleCause = Finding & {
+  /** Identifies the problem, also when its sentence changes with time. */
+  readonly id: string;
+  readonly rank: number;
+};
+
+export type Evidence = {
+  readonly hints: HintFindings;
+  /** Null if no broker could be asked. */
+  readonly facts: ClusterFacts | null;
+  /** Whether the hints may belong to another cluster than `facts`. */
+  readonly isOfOtherCluster?: boolean;
+  readonly includesAudit: boolean;
+  /** In a failed wait, a group that has never committed is a suspect, too. */
+  readonly isWait?: boolean;
+  /** The age beyond which an event belongs to an earlier test. */
+  readonly agoMsMax?: number;
+};
+
+/** Returns the possible causes, with the likeliest first. Of equally likely ones, the latest comes first. */
+export function possibleCauses(evidence: Evidence): PossibleCause[] {
+  const { hints, isWait = false } = evidence;
+  const facts = evidence.isOfOtherCluster ? null : evidence.facts;
+  const existing = facts && new Set(facts.nodes.flatMap((it) => it.topics.map(({ name }) => name)));
+  const isMissing = (topic: string): boolean => existing?.has(topic) === false;
+  const reasons = reasonsOf(evidence);
+  // The records that a misspelled subscription has missed were written for an earlier group.
+  const missed = new Set(hints.misspellings.map(({ likelyTopic }) => likelyTopic));
+  const skips = hints.skips.filter((it) => !(it.hasReceived && missed.has(it.topic)));
+  const found = [
+    ...reasons.flatMap((it) => causeOfReason(it, hints, isMissing) ?? []),
+    ...hints.lateMembers.map((it) => causeOf(lateMemberFinding(it), Rank.TIMING)),
+    ...hints.errors.map((it) => causeOfError(it, reasons, isMissing)),
+    ...skips.map((it) => causeOf(skipFinding(it), rankOfSkip(it))),
+    ...hints.uncommitted.flatMap((it) => {
+      const finding = uncommittedFinding(it);
+      if (it.hasCommitted) return causeOf(finding, Rank.UNCOMMITTED);
+      // Earlier tests may have read the topic in the same way, so only the latest group counts.
+      return isWait ? causeOf(finding, Rank.NEVER_COMMITTED, keyOf('never', it.record.topic)) : [];
+    }),
+    ...hints.misspellings.map((it) =>
+      causeOf(misspellingFinding(it, !isMissing(it.topic)), Rank.STUCK, keyOf('noTopic', it.topic)),
+    ),
+  ];
+  const sorted = found.reverse().sort((a, b) => a.rank - b.rank);
+  return alternating(distinct(sorted, ({ id }) => id));
+}
+
+/** Returns the calls that would fail on Apache Kafka, oldest first. A failed run omits those with a misspelled topic. */
+export function lenientFindings(hints: HintFindings, hasFailed: boolean): Finding[] {
+  const misspelled = new Set(hasFailed ? hints.misspellings.map(({ topic }) => topic) : []);
+  return distinct(hints.lenientCalls.toReversed(), (it) =>
+    keyOf(it.call.name, ...Object.values(it.subject)),
+  )
+    .map(lenientCallFinding)
+    .filter(({ topic = '' }) => !misspelled.has(topic))
+    .reverse();
+}
+
+/** Returns a line for each of the first causes, and one that counts the others. */
+export function causeLines(causes: readonly Finding[], advice: Advice): string[] {
+  const lines = causes.slice(0, LISTED_MAX).map((it) => renderFinding(it, advice));
+  const omittedCount = causes.length - lines.length;
+  return omittedCount === 0 ? lines : [...lines, `… and ${numberText(omittedCount)} more`];
+}
+
+/** Returns the id that a finding has as a possible cause. */
+export function idOf({ cause, topic, group, record, response }: Finding): string {
+  if (cause === 'noTopic') return keyOf(cause, topic ?? group ?? '');
+  if (response !== undefined) return keyOf(response.error, topic ?? group ?? response.clientId);
+  // A consumer that has retried a record and then left is one problem.
+  if (record !== undefined && (cause === 'stuckRecord' || cause === 'leftUncommitted'))
+    return keyOf('record', record.topic, record.partition, record.offset);
+  return keyOf(cause, topic ?? '', group ?? '');
+}
+
+/** Returns the reasons of an explanation, each with the group and the topic that it concerns. */
+export function namedReasons({ kind, name, reasons }: Explanation): Reason[] {
+  return reasons.map((it) => ({
+    ...((kind === 'group' || kind === 'topic') && { [kind]: name }),
+    ...(it.record && { topic: it.record.topic }),
+    ...it,
+  }));
+}
+
+function causeOf(finding: Finding, rank: number, id: string = idOf(finding)): PossibleCause {
+  return { ...finding, rank, id };
+}
+
+/** Returns the reasons of `odradek why`. The most important one comes last. */
+function reasonsOf({ facts, includesAudit, agoMsMax = Infinity }: Evidence): Reason[] {
+  if (facts === null) return [];
+  const groups = facts.nodes.flatMap((it) => it.groups);
+  const settling = new Set(
+    groups.filter(({ stateMs }) => (stateMs ?? Infinity) < REBALANCE_MS).map((it) => it.groupId),
+  );
+  return failureFindings(withoutTeardown(explainAll(facts), groups))
+    .flatMap(namedReasons)
+    .filter(({ cause }) => includesAudit || (cause !== 'auditLoss' && cause !== 'auditRisk'))
+    .filter(({ cause, group = '' }) => cause !== 'rebalance' || !settling.has(group))
+    .filter(({ agoMs = 0 }) => agoMs <= agoMsMax)
+    .reverse();
+}
+
+function causeOfReason(
+  reason: Reason,
+  { deletedTopics, likelyTopicOf }: HintFindings,
+  isMissing: (topic: string) => boolean,
+): PossibleCause | null {
+  const { cause, topic, group, response, sentence } = reason;
+  // An error response counts only if it was the client's last one, so `causeOfError` takes it.
+  if (response !== undefined && cause !== 'turnedAway') return null;
+  const rank = RANK_BY_CAUSE[cause] ?? Rank.BLOCKED;
+  if (cause === 'noTopic' && topic !== undefined && isMissing(topic)) {
+    // Only a deleted topic is known by its id alone.
+    if (topic === '' || deletedTopics.has(topic)) return null;
+    if (group === undefined) return causeOf(reason, rank);
+    const likelyTopic = likelyTopicOf(topic);
+    const finding = missingTopicFinding(`group ${formatName(group)}`, topic, { likelyTopic });
+    return causeOf({ ...finding, group }, rank);
+  }
+  const isAboutOne = group !== undefined || response !== undefined || reason.record !== undefined;
+  return causeOf(reason, rank, isAboutOne ? idOf(reason) : sentence);
+}
+
+function causeOfError(
+  error: LastResponse,
+  reasons: readonly Reason[],
+  isMissing: (topic: string) => boolean,
+): PossibleCause {
+  const { clientId, apiKey, errorCode, topic, likelyTopic } = error;
+  const rank = DATA_APIS.has(apiKey) ? Rank.ERROR : Rank.ADMIN_ERROR;
+  const isGone = errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && isMissing(topic ?? '');
+  if (topic !== null && (isGone || missingTopicOf(error) !== null)) {
+    const options = { isPast: !isMissing(topic), likelyTopic };
+    return causeOf(missingTopicFinding(clientText(clientId), topic, options), rank);
+  }
+  const finding = errorFinding(error);
+  const reason = reasons.findLast((it) => explains(it, error));
+  return causeOf(
+    { ...finding, ...reason },
+    rank,
+    idOf(reason?.cause === 'turnedAway' ? reason : finding),
+  );
+}
+
+/** `odradek why` knows more about some errors, such as the operation that no ACL allows. */
+function explains({ response, topic, group }: Reason, error: ErrorEvent): boolean {
+  if (response?.clientId !== error.clientId || response.error !== errorName(error.errorCode))
+    return false;
+  const isSame = (own: string | undefined, other: string | null): boolean =>
+    own === undefined || other === null || own === other;
+  return isSame(topic, error.topic) && isSame(group, error.group);
+}
+
+function rankOfSkip({ hasReceived, isClaimed }: Skip): number {
+  if (hasReceived) return Rank.HARMLESS;
+  return isClaimed ? Rank.TIMING : Rank.UNREAD;
+}
+
+function distinct<Item>(items: readonly Item[], keyOfItem: (item: Item) => string): Item[] {
+  const first = new Map<string, Item>();
+  for (const item of items) if (!first.has(keyOfItem(item))) first.set(keyOfItem(item), item);
+  return [...first.values()];
+}
+
+/** Lets the likely ranks take turns, so that many findings of one rank do not hide the only one of the next. */
+function alternating(sorted: readonly PossibleCause[]): PossibleCause[] {
+  const counts: number[] = [];
+  const turns = sorted.map((cause) => {
+    counts[cause.rank] = (counts[cause.rank] ?? 0) + 1;
+    return {
+      cause,
+      turn: cause.rank <= Rank.UNCOMMITTED ? counts[cause.rank]! : sorted.length + 1,
+    };
+  });
+  return turns.sort((a, b) => a.turn - b.turn).map(({ cause }) => cause);
+}

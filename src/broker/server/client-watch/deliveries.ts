@@ -1,0 +1,42 @@
+/** Reports the offsets that a connection receives: when it begins with a partition, and when it has finished. */
+import type { ClientEventListener } from '../../core/hints/client-events.ts';
+import type { Partition } from '../../replication/partition.ts';
+import type { WatchedConnection } from './watched-connection.ts';
+
+/** Notes a response with records from `offset`. It allocates nothing while a consumer advances. */
+export function noteDelivery(
+  from: WatchedConnection,
+  partition: Partition,
+  offset: number,
+  emit: ClientEventListener,
+): void {
+  if (from.unconfirmed !== null) {
+    from.unconfirmed.push([partition, offset]);
+    return;
+  }
+  const { topic, partitionIndex, highWatermark: endOffset } = partition;
+  const known = from.received.get(partition);
+  if (known !== undefined && offset >= known.offset && offset <= known.endOffset) {
+    known.endOffset = endOffset;
+    return;
+  }
+  if (known !== undefined)
+    emit({ kind: 'received', ...from.sender, ranges: [{ ...known }], isOngoing: false });
+  const range = { topic, partition: partitionIndex, offset, endOffset };
+  from.received.set(partition, range);
+  emit({ kind: 'received', ...from.sender, ranges: [{ ...range }], isOngoing: true });
+}
+
+/** The connection fetches again, so its consumer is not the one that has left. */
+export function confirmDeliveries(from: WatchedConnection, emit: ClientEventListener): void {
+  const { unconfirmed } = from;
+  if (unconfirmed === null) return;
+  from.unconfirmed = null;
+  for (const [partition, offset] of unconfirmed) noteDelivery(from, partition, offset, emit);
+}
+
+export function finishDeliveries(from: WatchedConnection, emit: ClientEventListener): void {
+  const ranges = [...from.received].flatMap(([it, range]) => (it.isDeleted ? [] : [range]));
+  from.received.clear();
+  if (ranges.length > 0) emit({ kind: 'received', ...from.sender, ranges, isOngoing: false });
+}
