@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { SimBroker } from '../simulator/sim-broker.ts';
 import { SimCluster } from '../simulator/sim-cluster.ts';
-import { batchOf, PRODUCE_BY_NAME } from '../simulator/topics.ts';
+import { batchOf, PRODUCE_BY_NAME, produce } from '../simulator/topics.ts';
 import { createSimTopic } from '../support/create-topic.ts';
 
 const { NONE } = ErrorCode;
@@ -57,6 +57,45 @@ describe.each([true, false])('with odradek.strict=%s', (isStrict) => {
       isStrict ? ErrorCode.CORRUPT_MESSAGE : NONE,
       ErrorCode.CORRUPT_MESSAGE,
     ]);
+  });
+
+  it('only strict mode rejects a request whose transactional batches have different epochs', () => {
+    const sim = started({
+      'transaction.state.log.replication.factor': '1',
+      'transaction.state.log.min.isr': '1',
+      'transaction.state.log.num.partitions': '1',
+    });
+    const init = () =>
+      sim.requestOnce('InitProducerId', 4, { transactionalId: 'x', transactionTimeoutMs: 60_000 });
+    findCoordinator(sim, 1);
+    sim.runFor(100);
+    init();
+    sim.runFor(100);
+    const { producerId, producerEpoch } = init();
+    const partitionData = [producerEpoch + 1, producerEpoch].map((epoch, index) => {
+      const options = { producerId, producerEpoch: epoch, baseSequence: 0, isTransactional: true };
+      return { index, records: batchOf(['a'], options) };
+    });
+    const topicData = [{ name: 't', partitionData }];
+    const request = { transactionalId: 'x', acks: -1, timeoutMs: 1000, topicData };
+    const { responses } = sim.requestOnce('Produce', PRODUCE_BY_NAME, request);
+    expect(responses[0]!.partitionResponses[1]!.errorCode).toBe(
+      isStrict ? ErrorCode.INVALID_PRODUCER_ID_MAPPING : NONE,
+    );
+  });
+
+  it('only strict mode fails a search by time at a compressed record above a lowered limit', () => {
+    const sim = started();
+    produce(sim, sim.connect(), 't', 0, batchOf(['x'.repeat(400)], { compressionType: 1 }));
+    const configs = [{ name: 'max.decompressed.message.bytes', value: '300' }];
+    const resources = [{ resourceType: 2, resourceName: 't', configs }];
+    sim.requestOnce('IncrementalAlterConfigs', 1, { resources });
+    sim.runFor(100);
+    const topics = [{ name: 't', partitions: [{ partitionIndex: 0, timestamp: 0 }] }];
+    const listed = sim.requestOnce('ListOffsets', 7, { replicaId: -1, topics });
+    expect(listed.topics[0]!.partitions[0]).toMatchObject(
+      isStrict ? { errorCode: ErrorCode.INVALID_RECORD } : { errorCode: NONE, offset: 0 },
+    );
   });
 
   it('only strict mode lets a new share group wait a whole heartbeat interval', () => {

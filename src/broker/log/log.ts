@@ -230,12 +230,16 @@ export class Log extends LogState {
     return readRange(this, offset, sizeBytesMax, endOffset, atLeastOne, purpose);
   }
 
-  findOffsetByTimestamp(timestamp: number): FoundOffset | null {
-    return findOffsetByTimestamp(this, timestamp);
+  /** A search with `recordBytesMax` fails at a larger record of a compressed batch. */
+  findOffsetByTimestamp(
+    timestamp: number,
+    recordBytesMax: number | null = null,
+  ): FoundOffset | null {
+    return findOffsetByTimestamp(this, timestamp, recordBytesMax);
   }
 
-  findOffsetOfMaxTimestamp(): FoundOffset | null {
-    return findOffsetOfMaxTimestamp(this);
+  findOffsetOfMaxTimestamp(recordBytesMax: number | null = null): FoundOffset | null {
+    return findOffsetOfMaxTimestamp(this, recordBytesMax);
   }
 
   /**

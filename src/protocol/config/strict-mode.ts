@@ -23,6 +23,8 @@ export type Difference =
   | 'internalReplicas'
   | 'clusterReplicas'
   | 'malformedBatch'
+  | 'mixedEpochs'
+  | 'searchedRecordSize'
   | 'repeatedEntry'
   | 'changedList'
   | 'promptAssignment'
@@ -64,6 +66,18 @@ export const DIFFERENCES: Readonly<Record<Difference, Row>> = {
     "One partition's data is not a valid batch",
     'Rejects all partitions of the request',
     'Rejects that partition',
+  ],
+  mixedEpochs: [
+    'response',
+    'The transactional batches of a Produce request have different epochs',
+    'Returns INVALID_PRODUCER_ID_MAPPING',
+    'Verifies the transaction with the last one',
+  ],
+  searchedRecordSize: [
+    'response',
+    'ListOffsets reads a compressed record above `max.decompressed.message.bytes`',
+    'Returns INVALID_RECORD',
+    'Returns the offset',
   ],
   repeatedEntry: [
     'response',

@@ -228,6 +228,13 @@ export class RecordCursor {
     this.rewind();
   }
 
+  /** The size of the current record without its length field. */
+  get bodySizeBytes(): number {
+    let bodyStart = this.recordStart + 1;
+    while (this.bytes[bodyStart - 1]! >= 0x80) bodyStart++;
+    return this.recordEnd - bodyStart;
+  }
+
   /** Makes a previously visited record the current one. */
   returnTo(recordStart: number): void {
     this.position = recordStart;

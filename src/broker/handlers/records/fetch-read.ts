@@ -121,6 +121,9 @@ function readItem(
 ): FetchResponsePartitionData | null {
   const { partition, fetchOffset, lastFetchedEpoch } = item;
   const index = item.asked.partitionIndex;
+  // Kafka finds a recreated topic only when it reads the log.
+  if (item.errorCode === ErrorCode.INCONSISTENT_TOPIC_ID)
+    return failedPartition(index, item.errorCode);
   if (partition === null) return failedBeforeRead(index, item.errorCode);
   if (result.isReplicaCurrent && isIdleFollower(item, partition)) {
     return withoutRecords(plan, item.asked, partition);

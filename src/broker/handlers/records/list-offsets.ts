@@ -25,7 +25,6 @@ import { CheckPending, searchErrorCode } from '../../log/reading/timestamp-looku
 import { earliestOffset, firstStoredOffset } from '../../log/soundness/lost-start.ts';
 import type { FollowUpOf } from '../../node/internal-tickets.ts';
 import { DEBUGGING_REPLICA_ID } from '../../peers/log-requests.ts';
-import { hasDuplicatePartition } from '../../replication/duplicate-partitions.ts';
 import { isRemoteSearch, type TimestampSearchResult } from '../../replication/offset-searches.ts';
 import type { Partition } from '../../replication/partition.ts';
 import { isIsolationLevel, READ_COMMITTED } from './isolation-level.ts';
@@ -90,9 +89,16 @@ export function handleListOffsets(
       AclOperation.DESCRIBE,
       topic.name,
     );
+    // A repeated partition gets its error only once.
+    const partitions = isAllowed
+      ? topic.partitions.filter(({ partitionIndex }) =>
+          seen.delete(`${topic.name}:${partitionIndex}`),
+        )
+      : topic.partitions;
+    if (partitions.length === 0 && topic.partitions.length > 0) continue;
     response.topics.push({
       name: topic.name,
-      partitions: uniquePartitions(topic).map((asked) => {
+      partitions: partitions.map((asked) => {
         const { partitionIndex, timestamp } = asked;
         if (!isAllowed) return failed(partitionIndex, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
         if (duplicates.has(`${topic.name}:${partitionIndex}`)) {
@@ -142,14 +148,6 @@ function isTimestampSupported(timestamp: number, apiVersion: number): boolean {
   return timestamp >= 0 || apiVersion >= (FIRST_VERSION_BY_TIMESTAMP.get(timestamp) ?? Infinity);
 }
 
-/** Removes duplicate partitions, so that each gets its error only once. */
-function uniquePartitions({
-  partitions,
-}: ListOffsetsRequest['topics'][number]): ListOffsetsRequest['topics'][number]['partitions'] {
-  if (!hasDuplicatePartition(partitions, ({ partitionIndex }) => partitionIndex)) return partitions;
-  return [...new Map(partitions.map((asked) => [asked.partitionIndex, asked])).values()];
-}
-
 export function listOne(
   broker: RecordPorts,
   context: RequestContext,
@@ -168,9 +166,12 @@ export function listOne(
   if (errorCode !== ErrorCode.NONE || log === null) return failed(partitionIndex, errorCode);
   if (isRemoteSearch(log, asked.timestamp)) return addSearch(searches, partition, asked.timestamp);
   const lastFetchableOffset = lastOffsetFor(request, log);
+  const recordBytesMax = broker.config.differsIn('searchedRecordSize')
+    ? null
+    : log.config.maxDecompressedMessageBytes;
   let found: FoundOffset;
   try {
-    found = find(log, asked.timestamp, lastFetchableOffset, partition.leaderEpoch);
+    found = find(log, asked.timestamp, lastFetchableOffset, partition.leaderEpoch, recordBytesMax);
   } catch (error) {
     if (error instanceof CheckPending) return addSearch(searches, partition, asked.timestamp);
     return failed(partitionIndex, searchErrorCode(error));
@@ -232,6 +233,7 @@ function find(
   timestamp: number,
   lastFetchableOffset: number,
   leaderEpoch: number,
+  recordBytesMax: number | null,
 ): FoundOffset {
   switch (timestamp) {
     case LATEST_TIMESTAMP:
@@ -253,9 +255,9 @@ function find(
         : NOTHING;
     }
     case MAX_TIMESTAMP:
-      return bounded(log.findOffsetOfMaxTimestamp(), lastFetchableOffset);
+      return bounded(log.findOffsetOfMaxTimestamp(recordBytesMax), lastFetchableOffset);
     default:
-      return bounded(log.findOffsetByTimestamp(timestamp), lastFetchableOffset);
+      return bounded(log.findOffsetByTimestamp(timestamp, recordBytesMax), lastFetchableOffset);
   }
 }
 

@@ -73,12 +73,13 @@ export function findProduceTransaction(
       }
       // An unauthorized partition gets no records, so it is not added to the transaction.
       if (broker.access.isEnabled && !isAuthorizedToProduce(broker, context, topic)) continue;
-      const batchProducerId = producerId(records, 0);
-      if (id !== -1 && id !== batchProducerId)
+      const partition = resolveProducePartition(broker, apiVersion, topic, index);
+      if (partition === undefined) continue;
+      if (id !== -1 && !isSameProducer(broker, records, id, epochOfProducer))
         return refused(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
-      id = batchProducerId;
+      id = producerId(records, 0);
       epochOfProducer = producerEpoch(records, 0);
-      const log = resolveProducePartition(broker, apiVersion, topic, index)?.log ?? null;
+      const { log } = partition;
       const verification =
         log === null ? null : startVerification(broker, apiVersion, log, records);
       if (log === null || verification === null) continue;
@@ -92,6 +93,38 @@ export function findProduceTransaction(
   return { errorCode, producerId: id, producerEpoch: epochOfProducer, topics, verifications };
 }
 
+function isSameProducer(
+  { config }: RecordPorts,
+  batch: Buffer,
+  id: number,
+  epoch: number,
+): boolean {
+  if (producerId(batch, 0) !== id) return false;
+  return producerEpoch(batch, 0) === epoch || config.differsIn('mixedEpochs');
+}
+
+function verifiesTransactions({ config }: RecordPorts, apiVersion: number): boolean {
+  return (
+    apiVersion >= FIRST_VERSION_THAT_ADDS ||
+    config.boolean('transaction.partition.verification.enable')
+  );
+}
+
+/** Returns whether a batch fails its verification because of an old epoch. That error comes before those of its records. */
+export function isFencedBatch(
+  broker: RecordPorts,
+  apiVersion: number,
+  partition: Partition,
+  batch: Buffer,
+): boolean {
+  return (
+    isTransactional(batch, 0) &&
+    partition.log?.producers.isFenced(producerId(batch, 0), producerEpoch(batch, 0)) === true &&
+    broker.partitions.checkLeader(partition) === ErrorCode.NONE &&
+    verifiesTransactions(broker, apiVersion)
+  );
+}
+
 /** Starts the verification of a partition. Returns null if the coordinator need not be asked. */
 function startVerification(
   broker: RecordPorts,
@@ -99,14 +132,12 @@ function startVerification(
   { producers }: Log,
   records: Buffer,
 ): ProducerVerification | null {
-  const isAdded = apiVersion >= FIRST_VERSION_THAT_ADDS;
-  const isAsked = isAdded || broker.config.boolean('transaction.partition.verification.enable');
-  if (!isAsked) return null;
+  if (!verifiesTransactions(broker, apiVersion)) return null;
   return producers.startVerification(
     producerId(records, 0),
     producerEpoch(records, 0),
     baseSequence(records, 0),
-    isAdded,
+    apiVersion >= FIRST_VERSION_THAT_ADDS,
     broker.wallMs,
   );
 }
@@ -126,8 +157,8 @@ export function isOutsideTransaction(
   const entry = producers.find(id);
   const [first, last] = [baseSequence(records, 0), lastSequence(records, 0)];
   // Skip this check for a duplicate batch or a stale producer epoch: the log deduplicates or rejects it on append.
-  const isOld = entry !== undefined && epoch < entry.producerEpoch;
-  if (isOld || (entry?.findDuplicate(epoch, first, last) ?? null) !== null) return false;
+  const isDuplicate = (entry?.findDuplicate(epoch, first, last) ?? null) !== null;
+  if (isDuplicate || producers.isFenced(id, epoch)) return false;
   const verification = verifications.get(verificationKey(topic, partition));
   return !producers.isInTransaction(id, epoch, verification);
 }

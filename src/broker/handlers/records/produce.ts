@@ -31,6 +31,7 @@ import {
   deferUntilChecked,
   findProduceTransaction,
   isAuthorizedToProduce,
+  isFencedBatch,
   type ProduceTransaction,
   produceError,
   produceVerificationMode,
@@ -214,7 +215,7 @@ function produce(
       const { records } = data;
       const isGood =
         isOneBatch(context, data, answer) &&
-        !refuse(context, partition, refused, answer) &&
+        !refuse(broker, context, partition, records!, refused, answer) &&
         !holdBack(broker, context, topic, data, partition, answer);
       const requiredOffset = isGood
         ? appendRecords(broker, context, request.acks, partition, records!, verifications, answer)
@@ -297,11 +298,17 @@ function findPartition(
 }
 
 function refuse(
+  broker: RecordPorts,
   context: RequestContext,
   partition: Partition,
+  batch: Buffer,
   refused: VerificationErrors | ErrorCode,
   answer: ProduceResponsePartitionProduceResponse,
 ): boolean {
+  if (isFencedBatch(broker, context.apiVersion, partition, batch)) {
+    answer.errorCode = ErrorCode.INVALID_PRODUCER_EPOCH;
+    return true;
+  }
   if (typeof refused === 'number' || refused.size === 0) return false;
   const errorCode = refused.get(verificationKey(partition.topic, partition.partitionIndex));
   if (errorCode === undefined) return false;

@@ -3,6 +3,7 @@
  * 4), whose partitions are added or only verified. A transaction's partitions are added atomically.
  */
 
+import { getOrMake } from '../../../base/collections/maps.ts';
 import { isInternalTopic } from '../../../base/internal-topics.ts';
 import { AclOperation } from '../../../protocol/acl.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -92,6 +93,15 @@ function oneTransaction(request: AddPartitionsToTxnRequest): Transaction {
   };
 }
 
+/** Returns each topic that has partitions once, with each of them once, as in Kafka's refusal. */
+function mergeTopics(topics: Transaction['topics']): Transaction['topics'] {
+  const byName = new Map<string, Set<number>>();
+  for (const { name, partitions } of topics)
+    for (const partition of partitions)
+      getOrMake(byName, name, () => new Set<number>()).add(partition);
+  return [...byName].map(([name, partitions]) => ({ name, partitions: [...partitions] }));
+}
+
 function addOne(
   broker: TransactionPorts,
   pending: PendingAddPartitions,
@@ -136,16 +146,17 @@ function findRefusal(
     context.apiVersion < FIRST_VERSION_WITH_BATCH &&
     !broker.access.isAllowedOnTransactionalId(context.requester, WRITE, transactionalId);
   if (isDenied) return results(transaction, () => ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
-  if (transactionalId === '') {
-    return results(transaction, () => ErrorCode.INVALID_REQUEST);
-  }
   const check = (topic: string, partition: number): ErrorCode =>
     checkPartition(broker, context, topic, partition);
   const hasBad = transaction.topics.some(({ name, partitions }) =>
     partitions.some((partition) => check(name, partition) !== ErrorCode.NONE),
   );
-  if (!hasBad) return undefined;
-  return results(transaction, (topic, partition) => {
+  if (!hasBad)
+    return transactionalId === ''
+      ? results(transaction, () => ErrorCode.INVALID_REQUEST)
+      : undefined;
+  const merged = { ...transaction, topics: mergeTopics(transaction.topics) };
+  return results(merged, (topic, partition) => {
     const errorCode = check(topic, partition);
     return errorCode === ErrorCode.NONE ? ErrorCode.OPERATION_NOT_ATTEMPTED : errorCode;
   });

@@ -46,6 +46,11 @@ export function handleTxnOffsetCommit(
   const mode = modeOf(context.apiVersion);
   const isAsked =
     mode === 'add' || broker.config.boolean('transaction.partition.verification.enable');
+  // A fenced producer must get this fatal error, and not the abortable one of a member that has left the group.
+  if (isAsked && isFenced(broker, partitionIndex, request)) {
+    broker.reply(ticket, txnOffsetCommitResponse(command, ErrorCode.INVALID_PRODUCER_EPOCH));
+    return;
+  }
   const isAdded = mode === 'add';
   const verification = isAsked
     ? producers?.startVerification(producerId, producerEpoch, NO_SEQUENCE, isAdded, broker.wallMs)
@@ -56,6 +61,10 @@ export function handleTxnOffsetCommit(
   }
   const topics = [{ topic: GROUP_METADATA_TOPIC_NAME, partitions: [partitionIndex] }];
   const { transactionalId } = request;
+  if (transactionalId === '') {
+    broker.reply(ticket, txnOffsetCommitResponse(command, ErrorCode.INVALID_REQUEST));
+    return;
+  }
   const producer = { transactionalId, producerId, producerEpoch };
   const followUp = { kind: 'txnOffsetCommit', command, partitionIndex, verification } as const;
   broker.transactions.verifier.verify(
@@ -155,6 +164,17 @@ function findProducers(
   partitionIndex: number,
 ): ProducerState | undefined {
   return partitions.find(GROUP_METADATA_TOPIC_NAME, partitionIndex)?.log?.producers;
+}
+
+/** Only the leader decides, because a follower may have records that it will truncate. */
+function isFenced(
+  { partitions }: TransactionPorts,
+  partitionIndex: number,
+  { producerId, producerEpoch }: TxnOffsetCommitRequest,
+): boolean {
+  const partition = partitions.find(GROUP_METADATA_TOPIC_NAME, partitionIndex);
+  if (partition === undefined || partitions.checkLeader(partition) !== ErrorCode.NONE) return false;
+  return partition.log?.producers.isFenced(producerId, producerEpoch) === true;
 }
 
 function authorizationError(

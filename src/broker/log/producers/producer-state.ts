@@ -97,6 +97,12 @@ export class ProducerState {
     );
   }
 
+  /** Returns whether the partition has a batch or a marker of this producer with a later epoch. */
+  isFenced(producerId: number, producerEpoch: number): boolean {
+    const entry = this.producers.get(producerId);
+    return entry !== undefined && producerEpoch < entry.producerEpoch;
+  }
+
   /**
    * Starts or joins the verification of a producer's transaction (KIP-890). Returns null if none is needed, because the
    * transaction is already open on this partition or the producer is fenced.
@@ -108,8 +114,7 @@ export class ProducerState {
     hasEpochPerTransaction: boolean,
     wallMs: number,
   ): ProducerVerification | null {
-    const entry = this.producers.get(producerId);
-    if (entry !== undefined && producerEpoch < entry.producerEpoch) return null;
+    if (this.isFenced(producerId, producerEpoch)) return null;
     if (this.hasOngoingTransaction(producerId, producerEpoch)) return null;
     this.verifications ??= new Map();
     let verification = this.verifications.get(producerId);

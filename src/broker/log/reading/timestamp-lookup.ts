@@ -24,6 +24,7 @@ import {
 import {
   findOffsetOfMaxTimestamp as findOffsetInBatch,
   findRecordByTimestamp,
+  RecordTooLarge,
 } from '../../../protocol/records/timestamp-search.ts';
 import { findFrameFault } from '../scan/batch-frame.ts';
 import { describeDamage } from '../scan/hole.ts';
@@ -71,23 +72,31 @@ export class CheckPending extends Error {
   }
 }
 
-/** Returns the error code for the damage that a search has met, and rethrows any other error. */
+/** Returns the error code for the damage or the large record that a search has met, and rethrows any other error. */
 export function searchErrorCode(error: unknown): ErrorCode {
+  if (error instanceof RecordTooLarge) return ErrorCode.INVALID_RECORD;
   if (error instanceof ProtocolError) return ErrorCode.CORRUPT_MESSAGE;
   throw error;
 }
 
 /** Returns the first record whose timestamp is at least `timestamp`, or null. */
-export function findOffsetByTimestamp(log: LogState, timestamp: number): FoundOffset | null {
-  return verifying(log, () => searchTimestamp(log, timestamp));
+export function findOffsetByTimestamp(
+  log: LogState,
+  timestamp: number,
+  recordBytesMax: number | null,
+): FoundOffset | null {
+  return verifying(log, () => searchTimestamp(log, timestamp, recordBytesMax));
 }
 
 /**
  * Returns the first record with the log's largest timestamp (KIP-734). As in Kafka, it may be below the log start
  * offset.
  */
-export function findOffsetOfMaxTimestamp(log: LogState): FoundOffset | null {
-  return verifying(log, () => searchMaxTimestamp(log));
+export function findOffsetOfMaxTimestamp(
+  log: LogState,
+  recordBytesMax: number | null,
+): FoundOffset | null {
+  return verifying(log, () => searchMaxTimestamp(log, recordBytesMax));
 }
 
 function verifying(log: LogState, search: () => FoundOffset | null): FoundOffset | null {
@@ -146,7 +155,11 @@ function refuseAfterDamage(log: LogState, offset: number): void {
   if (damage) throw new ProtocolError(`${segment.file.path} has lost ${describeDamage(damage)}`);
 }
 
-function searchTimestamp(log: LogState, timestamp: number): FoundOffset | null {
+function searchTimestamp(
+  log: LogState,
+  timestamp: number,
+  recordBytesMax: number | null,
+): FoundOffset | null {
   const { all } = log.segments;
   for (let i = 0; i < all.length; i++) {
     const segment = all[i]!;
@@ -166,7 +179,13 @@ function searchTimestamp(log: LogState, timestamp: number): FoundOffset | null {
     const batches = new BatchScan(log, segment, Math.max(from, log.logStartOffset), end, timestamp);
     while (batches.next()) {
       const { buffer, at } = batches;
-      const record = findRecordByTimestamp(buffer, at, timestamp, log.logStartOffset);
+      const record = findRecordByTimestamp(
+        buffer,
+        at,
+        timestamp,
+        log.logStartOffset,
+        recordBytesMax,
+      );
       if (record === null) continue;
       refuseAfterDamage(log, baseOffset(buffer, at));
       return { ...record, leaderEpoch: partitionLeaderEpoch(buffer, at) };
@@ -176,7 +195,7 @@ function searchTimestamp(log: LogState, timestamp: number): FoundOffset | null {
   return null;
 }
 
-function searchMaxTimestamp(log: LogState): FoundOffset | null {
+function searchMaxTimestamp(log: LogState, recordBytesMax: number | null): FoundOffset | null {
   let newest = log.segments.active;
   let timestamp = -1;
   let from = -1;
@@ -197,7 +216,7 @@ function searchMaxTimestamp(log: LogState): FoundOffset | null {
   const batches = new BatchScan(log, newest, from, from + 1, timestamp);
   if (!batches.next()) return null;
   const { buffer, at } = batches;
-  const offset = findOffsetInBatch(buffer, at) ?? lastOffset(buffer, at);
+  const offset = findOffsetInBatch(buffer, at, recordBytesMax) ?? lastOffset(buffer, at);
   const leaderEpoch = partitionLeaderEpoch(buffer, at);
   return { offset: Math.max(offset, baseOffset(buffer, at)), timestamp, leaderEpoch };
 }

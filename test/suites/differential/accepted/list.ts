@@ -11,10 +11,12 @@ import { OLDER_RELEASE_DIFFERENCES } from './older-release.ts';
 import { RECORD_DIFFERENCES } from './records.ts';
 import { SHARE_DIFFERENCES } from './share-groups.ts';
 import { STREAMS_DIFFERENCES } from './streams-groups.ts';
+import { TRANSACTION_DIFFERENCES } from './transactions.ts';
 
 export const ACCEPTED: readonly Accepted[] = [
   ...ADMIN_DIFFERENCES,
   ...RECORD_DIFFERENCES,
+  ...TRANSACTION_DIFFERENCES,
   ...GROUP_DIFFERENCES,
   ...SHARE_DIFFERENCES,
   ...STREAMS_DIFFERENCES,

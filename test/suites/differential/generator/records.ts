@@ -15,18 +15,31 @@ export function records(s: Script): RecordSpec[] {
   }));
 }
 
-function batch(s: Script, actor: string | undefined, transactional: boolean): BatchSpec {
+function batch(
+  s: Script,
+  actor: string | undefined,
+  transactional: boolean,
+  epoch: number,
+): BatchSpec {
   const plain = { records: records(s), codec: s.pick(0, 0, 0, 1, 2, 3, 4) };
   if (actor === undefined) return plain;
   const sequence = s.mostly('next', 'repeat', 'repeat', 'gap', 'zero');
-  return { ...plain, actor, transactional, epoch: s.mostly(0, -1, 1), sequence };
+  return { ...plain, actor, transactional, epoch: s.chance(0.02) ? 0 : epoch, sequence };
+}
+
+/** An idempotent producer raises its own epoch after an error (KIP-360). Kafka can crash on the epoch -1, so that is rare. */
+function idempotentEpoch(s: Script): number {
+  const own = s.habit('idempotent epoch', () => ({ epoch: 0 }));
+  if (s.chance(0.08)) own.epoch++;
+  return own.epoch > 0 || s.chance(0.2) ? own.epoch + s.mostly(0, -1) : 0;
 }
 
 export function produce(s: Script, actor?: string, transactional = false, v?: number): void {
   const few = [1, 1, 1, 2];
+  const epoch = actor === IDEMPOTENT ? idempotentEpoch(s) : s.mostly(0, -1, -1, 1);
   const partition = () => ({
     index: s.partition(),
-    records: { batch: batch(s, actor, transactional) },
+    records: { batch: batch(s, actor, transactional, epoch) },
   });
   const request = {
     transactionalId: transactional ? s.mostly(`$${actor}.transactionalId`, null, '~notx') : null,

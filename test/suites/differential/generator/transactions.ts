@@ -66,7 +66,10 @@ function initTransactionalProducer(s: Script): void {
     transactionTimeoutMs: s.mostly(LONG_TIMEOUT_MS, 0, -1, 900_001, 700_000),
     ...(s.chance(0.3) && producerIdentity(s, actor)),
   };
-  s.add('InitProducerId', request, { actor, v: s.version('InitProducerId', 0, LAST_INIT_VERSION) });
+  const v = s.version('InitProducerId', 0, LAST_INIT_VERSION);
+  s.add('InitProducerId', request, { actor, v });
+  // A client repeats the request that has aborted an open transaction.
+  if (s.chance(0.7)) s.add('InitProducerId', request, { actor, v });
 }
 
 function addPartitions(

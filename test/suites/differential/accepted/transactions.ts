@@ -1,0 +1,110 @@
+/** The accepted differences that concern transactions. */
+import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
+import type { Message } from '../../../support/tcp-client.ts';
+import { valuesAt } from '../step.ts';
+import { type Accepted, type Exchange, earlier, requested, type Scene } from './entry.ts';
+import { BATCHES } from './records.ts';
+
+function transactionalIdOf(scene: Scene, { step, index }: Exchange): unknown {
+  const id = step.request['transactionalId'];
+  if (!String(id).startsWith('$')) return id;
+  const init = earlier(scene, 'InitProducerId', 'EndTxn').findLast(
+    (it) =>
+      it.index < index && it.step.actor === step.actor && Number(it.kafka['producerEpoch']) >= 0,
+  );
+  return init === undefined ? '~tx' : transactionalIdOf(scene, init);
+}
+
+/** Returns whether the latest change of the transactional id's epoch was an abort, whose new epoch the request lacks. */
+function missesAbort(scene: Scene): boolean {
+  const id = transactionalIdOf(scene, scene.exchange);
+  const bump = earlier(scene, 'InitProducerId', 'EndTxn').findLast(
+    (it) =>
+      transactionalIdOf(scene, it) === id &&
+      (Number(it.kafka['producerEpoch']) >= 0 ||
+        it.kafka['errorCode'] === 'CONCURRENT_TRANSACTIONS'),
+  );
+  if (bump === undefined) return false;
+  const { api, actor, request } = bump.step;
+  if (api === 'InitProducerId') return bump.kafka['errorCode'] !== 'NONE';
+  return !request['committed'] && !requested(scene, 'producerEpoch').includes(`$${actor}.epoch`);
+}
+
+/** Returns the earlier batches whose epoch was ahead of their producer's. */
+function forgedBatches(scene: Scene): Message[] {
+  return earlier(scene, 'Produce')
+    .flatMap(({ step }) => valuesAt(step.request, BATCHES) as Message[])
+    .filter((batch) => batch['epoch'] === 1);
+}
+
+/** Only a marker or a batch outside a transaction reaches a log without the coordinator's verification. */
+function hasStoredForgedEpoch(scene: Scene): boolean {
+  const markerEpochs = earlier(scene, 'WriteTxnMarkers').flatMap(({ step }) =>
+    valuesAt(step.request, 'markers.producerEpoch'),
+  );
+  return (
+    markerEpochs.some((epoch) => String(epoch).endsWith('+1')) ||
+    forgedBatches(scene).some((batch) => !batch['transactional'] && batch['actor'] !== 'P2')
+  );
+}
+
+/** Returns whether Kafka shows a prepared transaction, and Odradek a later state. */
+function isStillPrepared({ difference: { kafka, odradek } }: Scene): boolean {
+  if (kafka === 'CONCURRENT_TRANSACTIONS') return String(odradek) in ErrorCode;
+  return (
+    String(kafka).startsWith('Prepare') && odradek === String(kafka).replace('Prepare', 'Complete')
+  );
+}
+
+export const TRANSACTION_DIFFERENCES: readonly Accepted[] = [
+  {
+    name: 'commit-after-abort',
+    reason:
+      "Odradek has Kafka's later fix KAFKA-20785: a producer whose transaction was aborted for it is fenced.",
+    manual: 'after an abort by a successor',
+    apis: ['EndTxn'],
+    paths: ['errorCode'],
+    values: [['INVALID_TXN_STATE', 'PRODUCER_FENCED']],
+    when: (scene) => requested(scene, 'committed').includes(true) && missesAbort(scene),
+  },
+  {
+    name: 'rejected-marker',
+    reason:
+      "Kafka leaves a transaction prepared for ever if a partition rejects its marker's epoch. Odradek completes it.",
+    manual: 'A partition rejects a marker with INVALID_PRODUCER_EPOCH',
+    apis: [
+      'InitProducerId',
+      'AddPartitionsToTxn',
+      'AddOffsetsToTxn',
+      'TxnOffsetCommit',
+      'EndTxn',
+      'Produce',
+      'DescribeTransactions',
+      'ListTransactions',
+    ],
+    paths: [
+      'errorCode',
+      'resultsByTopicV3AndBelow.resultsByPartition.partitionErrorCode',
+      'topics.partitions.errorCode',
+      'responses.partitionResponses.errorCode',
+      'transactionStates.transactionState',
+    ],
+    values: isStillPrepared,
+    when: hasStoredForgedEpoch,
+    endsSequence: true,
+  },
+  {
+    name: 'sequence-after-forged-epoch',
+    reason:
+      'A refused batch with an epoch that was never issued still counts as the first of the next transaction. ' +
+      'Odradek keeps that order over the marker of an earlier epoch, so that no batch overtakes another.',
+    apis: ['Produce'],
+    paths: ['responses.partitionResponses.errorCode'],
+    values: [['NONE', 'OUT_OF_ORDER_SEQUENCE_NUMBER']],
+    when: (scene) =>
+      forgedBatches(scene).some(
+        (batch) => batch['transactional'] && batch['actor'] === scene.exchange.step.actor,
+      ) && earlier(scene, 'EndTxn', 'WriteTxnMarkers').length > 0,
+    endsSequence: true,
+  },
+];
