@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Accepted, accepts, type Exchange, type Scene } from './accepted/entry.ts';
 import { compareResponses, type Pair } from './compare.ts';
-import type { Call, Peer } from './peers/peer.ts';
+import { type Call, NO_RESPONSE, type Peer } from './peers/peer.ts';
 import type { Setup } from './setups.ts';
 import { isRead, mayWait, type RequestStep, type Step } from './step.ts';
 
@@ -10,6 +10,10 @@ import { isRead, mayWait, type RequestStep, type Step } from './step.ts';
 const RESPONSE_TIMEOUT_MS = 20_000;
 /** A JoinGroup or SyncGroup counts as waiting if neither peer has responded after this pause and `catchUp`. */
 const WAITING_PAUSE_MS = 40;
+/** The wait for a response that, according to the list of accepted differences, Kafka never sends. */
+const ABANDONED_WAIT_MS = 500;
+/** No config turns off the ten seconds after which a heartbeat has a group's patterns resolved again. */
+const PATTERN_REFRESH_MS = 10_000;
 
 export type Rules = {
   readonly setup: Setup;
@@ -26,6 +30,8 @@ export type Outcome = {
   readonly failures: readonly Scene[];
   /** The number of steps that were sent. */
   readonly stepCount: number;
+  /** The brokers differed after a timer could have fired on only one of them, which has ended the sequence. */
+  readonly isOverdue: boolean;
 };
 
 type Pending = {
@@ -51,10 +57,13 @@ class Lockstep implements Outcome {
   readonly failures: Scene[] = [];
   stepCount = 0;
   hasEnded = false;
+  isOverdue = false;
   private readonly peers: readonly [Peer, Peer];
   private readonly rules: Rules;
+  private readonly sent: Step[] = [];
   private waiting: Pending[] = [];
   private restartIndex = -1;
+  private patternRefreshAtMs = Number.POSITIVE_INFINITY;
 
   constructor(peers: readonly [Peer, Peer], rules: Rules) {
     this.peers = peers;
@@ -63,12 +72,18 @@ class Lockstep implements Outcome {
 
   async take(step: Step): Promise<void> {
     const index = this.stepCount++;
+    this.sent.push(step);
     if (step.api === 'Restart') {
       this.waiting = [];
       this.restartIndex = index;
       for (const peer of this.peers) peer.disconnect();
       return this.rules.restart();
     }
+    if (step.request['subscribedTopicRegex'])
+      this.patternRefreshAtMs = Math.min(
+        this.patternRefreshAtMs,
+        performance.now() + PATTERN_REFRESH_MS,
+      );
     const [kafka, odradek] = this.peers;
     const pending = {
       step,
@@ -94,26 +109,49 @@ class Lockstep implements Outcome {
     }
   }
 
-  private async finish({ step, index, calls }: Pending): Promise<void> {
-    await arrival(calls, RESPONSE_TIMEOUT_MS);
-    const [kafka, odradek] = await Promise.all([calls[0].finish(), calls[1].finish()]);
-    const exchange = { step, index, waitsFor: this.stepCount - 1 - index, kafka, odradek };
+  private async finish(pending: Pending): Promise<void> {
+    const exchange = await this.exchangeOf(pending);
+    for (const { scene, entry } of this.judge(exchange)) {
+      if (entry !== undefined) this.accepted.push({ entry, scene });
+      else if (performance.now() > this.patternRefreshAtMs && isAboutGroups(exchange.step))
+        this.isOverdue = true;
+      else this.failures.push(scene);
+      this.hasEnded ||= entry === undefined || entry.endsSequence === true;
+    }
+    this.exchanges.push(exchange);
+  }
+
+  private async exchangeOf({ step, index, calls }: Pending): Promise<Exchange> {
+    const sent = { step, index, waitsFor: this.stepCount - 1 - index };
+    await arrival(mayWait(step) ? [calls[1]] : calls, RESPONSE_TIMEOUT_MS);
+    const odradek = calls[1].finish();
+    if (mayWait(step) && !calls[0].hasArrived) {
+      const silence = { ...sent, kafka: { outcome: NO_RESPONSE }, odradek: await odradek };
+      const isExpected = this.judge(silence).some(({ entry }) => entry !== undefined);
+      await arrival([calls[0]], isExpected ? ABANDONED_WAIT_MS : RESPONSE_TIMEOUT_MS);
+    }
+    const responses = await Promise.all([calls[0].finish(), odradek]);
+    return { ...sent, kafka: responses[0], odradek: responses[1] };
+  }
+
+  private judge(exchange: Exchange): { scene: Scene; entry: Accepted | undefined }[] {
     const { setup, accepted } = this.rules;
-    for (const difference of compareResponses(exchange)) {
+    return compareResponses(exchange).map((difference) => {
       const scene = {
         setup,
         exchange,
         difference,
         history: [...this.exchanges],
         restartIndex: this.restartIndex,
+        sent: [...this.sent],
       };
-      const entry = accepted.find((it) => accepts(it, scene));
-      if (entry === undefined) this.failures.push(scene);
-      else this.accepted.push({ entry, scene });
-      this.hasEnded ||= entry === undefined || entry.endsSequence === true;
-    }
-    this.exchanges.push(exchange);
+      return { scene, entry: accepted.find((it) => accepts(it, scene)) };
+    });
   }
+}
+
+function isAboutGroups({ api }: RequestStep): boolean {
+  return /Group|^Heartbeat|Offset(Commit|Fetch|Delete)/.test(api);
 }
 
 /** Resolves when all responses have arrived, or the time has passed. */

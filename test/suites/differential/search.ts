@@ -99,11 +99,15 @@ export class Search {
     );
   }
 
-  private tally({ exchanges, accepted, failures, stepCount }: Outcome, length: number): void {
+  private tally(
+    { exchanges, accepted, failures, stepCount, isOverdue }: Outcome,
+    length: number,
+  ): void {
     this.requestCount += exchanges.length;
     if (this.options.printsHistory)
       for (const exchange of exchanges) console.log(describeExchange(exchange));
-    if (stepCount < length && failures.length === 0)
+    if (isOverdue) increment(this.races, 'the refresh of patterns after ten seconds');
+    else if (stepCount < length && failures.length === 0)
       increment(this.endings, accepted.findLast(({ entry }) => entry.endsSequence)!.entry.name);
   }
 

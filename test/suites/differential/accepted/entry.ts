@@ -4,7 +4,7 @@ import type { ApiName } from '../../../simulator/messages.ts';
 import type { Message } from '../../../support/tcp-client.ts';
 import { compareResponses, type Difference, type Pair } from '../compare.ts';
 import type { Setup } from '../setups.ts';
-import { isMessage, type RequestStep, valuesAt } from '../step.ts';
+import { isMessage, type RequestStep, type Step, valuesAt } from '../step.ts';
 
 /** A request of a sequence, with both masked responses. */
 export type Exchange = Pair<Message> & {
@@ -21,6 +21,8 @@ export type Scene = {
   readonly difference: Difference;
   /** The exchanges that ended before this one. */
   readonly history: readonly Exchange[];
+  /** The steps so far, including those that still wait for a response. */
+  readonly sent: readonly Step[];
   /** The position of the latest restart, or -1. */
   readonly restartIndex: number;
 };

@@ -15,15 +15,27 @@ function joinVersion(s: Script, m: string): number {
   return s.version('JoinGroup', isStatic(s, m) ? FIRST_STATIC_VERSION : 0);
 }
 
+/** The assignors of Kafka's clients, the protocols of Connect and other frameworks, and some that applications have written. */
+const PROTOCOLS =
+  `range roundrobin sticky cooperative-sticky RoundRobinAssigner rack-affinity stream default compatible sessioned
+  lag-aware custom failover v1 v2`.split(/\s+/);
+
+/** During a rolling change of the assignor, the members list the same ones in different orders. */
 function assignors(s: Script, m: string): readonly string[] {
-  const lists = [
-    ['range', 'roundrobin'],
-    ['roundrobin', 'range'],
-    ['range', 'cooperative-sticky'],
-    ['cooperative-sticky', 'range'],
-  ];
-  const usual = s.habit(`${m} assignors`, () => (s.chance(0.6) ? ['range'] : s.pick(...lists)));
-  return s.mostly(usual, ['roundrobin'], s.pick(...lists), s.pick(...lists), []);
+  const known = s.habit('assignors', () =>
+    s.chance(0.3)
+      ? ['range', s.pick('roundrobin', 'cooperative-sticky')]
+      : s.some(() => s.pick(...PROTOCOLS), [1, 2, 2, 3]),
+  );
+  const [first = 'range'] = known;
+  const usual = s.habit(`${m} assignors`, () => s.pick(known, known.toReversed()));
+  return s.mostly(
+    usual.length > 0 ? usual : [first],
+    ['roundrobin'],
+    [first],
+    usual.toReversed(),
+    [],
+  );
 }
 
 function join(s: Script, m: string, id = memberId(s, m), v = joinVersion(s, m)): void {

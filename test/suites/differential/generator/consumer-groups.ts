@@ -1,4 +1,4 @@
-/** The members C0 and C1 of a consumer group (KIP-848). */
+/** The members C0, C1 and C2 of a consumer group (KIP-848). */
 import { LONG_TIMEOUT_MS } from '../setups.ts';
 import {
   anyGroup,
@@ -19,7 +19,13 @@ function validPattern(s: Script): string {
 }
 
 function subscription(s: Script) {
-  const topics = s.sometimes(['~a'], ['~b'], ['~a', '~b'], ['~a', '~missing']);
+  const topics = s.sometimes(
+    s.habit('topics', () => s.pick(['~a'], ['~a'], ['~a', '~b'])),
+    ['~a'],
+    ['~b'],
+    ['~a', '~b'],
+    ['~a', '~missing'],
+  );
   if (s.profile === 'patterns' && s.chance(0.8)) {
     // The instances of one application share their pattern.
     const pattern = s.sometimes(
@@ -32,6 +38,23 @@ function subscription(s: Script) {
     subscribedTopicNames: s.mostly(topics, null, [], ['~bad name'], ['~a', '~a']),
     subscribedTopicRegex: s.chance(0.03) ? s.pick('[', '*', '(?=a)', '') : null,
   };
+}
+
+/** Kafka's random ids decide most results of `uniform`, the default, so most groups ask for `range`. */
+function serverAssignor(s: Script): string | null {
+  const usual = s.habit('server assignor', () =>
+    s.pick('range', 'range', 'range', 'uniform', null),
+  );
+  return s.mostly(s.sometimes(usual, null), 'uniform', 'range', 'sticky', '');
+}
+
+function member(s: Script): string {
+  return s.pick(
+    'C0',
+    'C0',
+    'C1',
+    s.habit('last member', () => s.sometimes('C1', 'C2')),
+  );
 }
 
 /** Patterns need version 1. */
@@ -48,14 +71,14 @@ export function joinConsumerGroup(s: Script, c: string): void {
     rackId: s.mostly(null, 'r1', ''),
     rebalanceTimeoutMs: s.mostly(LONG_TIMEOUT_MS, -1),
     ...subscription(s),
-    serverAssignor: s.mostly(s.pick(null, 'range', 'range'), 'uniform', 'sticky', ''),
+    serverAssignor: serverAssignor(s),
     topicPartitions: s.mostly([], null),
   };
   s.add('ConsumerGroupHeartbeat', request, { actor: c, v: heartbeatVersion(s) });
 }
 
 function heartbeat(s: Script): void {
-  const c = s.pick('C0', 'C0', 'C1');
+  const c = member(s);
   const usualLeave = isStatic(s, c) ? STATIC_LEAVE_EPOCH : LEAVE_EPOCH;
   const leave = s.pick(LEAVE_EPOCH, usualLeave, s.mostly(LEAVE_EPOCH, STATIC_LEAVE_EPOCH, -3));
   const request = {
@@ -75,7 +98,7 @@ function heartbeat(s: Script): void {
 }
 
 export const CONSUMER_OPERATIONS: Record<string, Operation> = {
-  JoinConsumerGroup: (s) => joinConsumerGroup(s, s.pick('C0', 'C1')),
+  JoinConsumerGroup: (s) => joinConsumerGroup(s, s.pick(member(s), 'C1')),
   ConsumerGroupHeartbeat: heartbeat,
   ConsumerGroupDescribe: (s) =>
     s.add('ConsumerGroupDescribe', {

@@ -8,11 +8,12 @@ import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import type { MetadataResponseTopic } from '../../../../src/protocol/generated/metadata.ts';
 import type { Message } from '../../../support/tcp-client.ts';
 import { isRead, type RequestStep, valuesAt } from '../step.ts';
-import { type Deployment, POLL_MS } from './deployment.ts';
+import { type Deployment, POLL_MS, PROBE } from './deployment.ts';
 import type { Names } from './names.ts';
 
 const CHANGES_METADATA =
   /^(CreateTopics|CreatePartitions|DeleteTopics|\w*AlterConfigs|(Create|Delete)Acls|AlterClientQuotas|AlterUserScramCredentials|AlterPartitionReassignments|ElectLeaders)$/;
+const MOVES_CONSUMERS = /^(ConsumerGroupHeartbeat|JoinGroup|LeaveGroup)$/;
 /** The topics that a streams group can create. */
 const INTERNAL_TOPICS = ['~log', '~rep'];
 const MISSING_INTERNAL_TOPICS = 3;
@@ -28,6 +29,8 @@ export class Settler {
   private readonly names: Names;
   /** The names that the sequence has asked the broker to create. */
   private readonly requestedTopics = new Set<string>();
+  /** The resolved patterns of each group that has had a pattern. */
+  private readonly patternsByGroup = new Map<string, readonly string[]>();
 
   constructor(deployment: Deployment, names: Names) {
     this.deployment = deployment;
@@ -50,8 +53,9 @@ export class Settler {
       response['errorCode'] === ErrorCode.NONE && Number(response['memberEpoch']) > 0;
     if (isMember && api === 'ShareGroupHeartbeat')
       await this.sharePartitionsInitialized(String(request['groupId']));
-    if (isMember && api === 'ConsumerGroupHeartbeat' && request['subscribedTopicRegex'])
-      await this.patternResolved(String(request['groupId']));
+    if (MOVES_CONSUMERS.test(api)) await this.patternsResolved(request, response);
+    if (api === 'JoinGroup' && response['errorCode'] === ErrorCode.UNKNOWN_MEMBER_ID)
+      await this.coordinatorHasWritten();
     // Kafka releases the records of a closed share session after its response.
     if (request['shareSessionEpoch'] === CLOSING_EPOCH) await sleep(INVISIBLE_WORK_MS);
     if (this.deployment.setup.nodeCount > 1) await this.replicated();
@@ -134,22 +138,40 @@ export class Settler {
     });
   }
 
-  /** The group's epoch rises when a new pattern has been resolved, but not if the group knew the pattern. */
-  private async patternResolved(groupId: string): Promise<void> {
+  /**
+   * A member's request has the group's patterns resolved, unless one of them had been resolved before it. The group's epoch
+   * then rises, if a pattern matches a topic.
+   */
+  private async patternsResolved(request: Message, response: Message): Promise<void> {
+    const groupId = String(request['groupId']);
+    const resolved = this.patternsByGroup.get(groupId);
+    if (response['errorCode'] !== ErrorCode.NONE) return;
+    if (resolved === undefined && !request['subscribedTopicRegex']) return;
+    const { probes } = this.deployment;
     const nodeId = this.deployment.coordinatorOf('group');
-    await within(
-      OPTIONAL_WORK_MS / 2,
-      async () => {
-        const { groups } = await this.deployment.probes.request(
-          nodeId,
-          'ConsumerGroupDescribe',
-          0,
-          { groupIds: [groupId] },
-        );
-        return groups[0]!.groupEpoch > groups[0]!.assignmentEpoch;
-      },
-      25,
+    const describe = async () =>
+      (await probes.request(nodeId, 'ConsumerGroupDescribe', 0, { groupIds: [groupId] }))
+        .groups[0]!;
+    const inUse = (await describe()).members.flatMap((it) => it.subscribedTopicRegex || []);
+    const isLeave = Number(response['memberEpoch'] ?? response['generationId'] ?? -1) < 0;
+    const resolves = !isLeave && !resolved?.length && inUse.length > 0;
+    this.patternsByGroup.set(
+      groupId,
+      inUse.filter((it) => resolves || resolved?.includes(it)),
     );
+    const hasRisen = async (): Promise<boolean> => {
+      const { groupEpoch, assignmentEpoch } = await describe();
+      return groupEpoch > assignmentEpoch;
+    };
+    if (resolves) await within(OPTIONAL_WORK_MS, hasRisen, 25);
+  }
+
+  /** Kafka removes an empty group for a stale JoinGroup without a record, so reads see that only after another write. */
+  private async coordinatorHasWritten(): Promise<void> {
+    const partitions = [{ partitionIndex: 0, committedOffset: 0 }];
+    const request = { groupId: PROBE, topics: [{ name: GROUP_METADATA_TOPIC_NAME, partitions }] };
+    const nodeId = this.deployment.coordinatorOf('group');
+    await this.deployment.probes.request(nodeId, 'OffsetCommit', 8, request);
   }
 
   /** Waits until every replica has its leader's high watermark and start offset. */
