@@ -27,6 +27,7 @@ export type Difference =
   | 'searchedRecordSize'
   | 'repeatedEntry'
   | 'changedList'
+  | 'tiedAssignors'
   | 'promptAssignment'
   | 'rebalanceDelay'
   | 'kafkaPythonDelay'
@@ -90,6 +91,12 @@ export const DIFFERENCES: Readonly<Record<Difference, Row>> = {
     'APPEND or SUBTRACT changes a list config of a group or a client-metrics subscription',
     'Returns INVALID_CONFIG',
     'Changes the list',
+  ],
+  tiedAssignors: [
+    'response',
+    'One member of a consumer group asks for the server assignor `range`, and one for `uniform`',
+    'Computes a new assignment at every heartbeat of the first',
+    'Keeps to `uniform`',
   ],
   promptAssignment: [
     'response',

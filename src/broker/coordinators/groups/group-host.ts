@@ -360,5 +360,6 @@ function consumerGroupConfig(config: KafkaConfig): GroupConfig['consumer'] {
     assignors: assignorNames(config.list('group.consumer.assignors')),
     canUpgrade: isBidirectional || policy === 'upgrade',
     canDowngrade: isBidirectional || policy === 'downgrade',
+    favoursRequester: !config.differsIn('tiedAssignors'),
   };
 }

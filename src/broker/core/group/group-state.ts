@@ -67,6 +67,8 @@ export type ConsumerGroupConfig = ModernGroupConfig & {
   readonly assignors: readonly string[];
   readonly canUpgrade: boolean;
   readonly canDowngrade: boolean;
+  /** Whether a tie between two members' assignors goes to the one that is sending a request. Default: false. */
+  readonly favoursRequester?: boolean;
 };
 
 /** The broker's `group.share.*` configs. */

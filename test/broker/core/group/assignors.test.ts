@@ -150,7 +150,7 @@ describe('uniform', () => {
     }
   });
 
-  it('balances with a chain of moves when no single move helps', () => {
+  it('moves nothing, like Kafka, when no single move helps', () => {
     const ids = (n: number): number[] => Array.from({ length: n }, (_, i) => i);
     const group: Group = {
       counts: new Map([
@@ -175,7 +175,7 @@ describe('uniform', () => {
       ]),
     };
     const { target } = assign(uniformAssignor, group);
-    expect([...target.values()].map(size)).toEqual([2, 2, 2]);
+    expect(target).toEqual(group.target);
   });
 
   it('assigns 10,000 partitions to 1,000 members and then adds one member', () => {

@@ -153,6 +153,8 @@ it('resolves expressions again when there are new topics', () => {
   bench.harness.advanceTo(9000);
   expect(bench.beat('m1', { memberEpoch: 2 }).assignment).toBe(null);
   bench.harness.advanceTo(10_001);
+  expect(bench.beat('m1', { memberEpoch: 2 }).assignment).toBe(null);
+  bench.harness.advanceTo(10_002);
   expect(bench.beat('m1', { memberEpoch: 2 }).assignment?.topicPartitions.length).toBe(2);
 });
 

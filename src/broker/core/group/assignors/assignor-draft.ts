@@ -110,6 +110,11 @@ export class AssignmentDraft {
     }
   }
 
+  /** Makes `takeOne` remove the member's highest partitions of the topic first. */
+  sortPartitions(index: number, topicId: Uuid): void {
+    sortAscending(this.changed[index]?.get(topicId) ?? []);
+  }
+
   move(topicId: Uuid, from: number, to: number): void {
     this.give(to, topicId, this.takeOne(from, topicId));
   }

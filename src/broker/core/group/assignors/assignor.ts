@@ -13,7 +13,7 @@ export type AssignorMember = {
 
 export type AssignorInput = {
   readonly memberById: ReadonlyMap<string, AssignorMember>;
-  /** True if every member subscribes to the same topics. */
+  /** True if all members subscribe to the same names, or all to the same regular expression. */
   readonly isHomogeneous: boolean;
   readonly partitionCountByTopic: ReadonlyMap<Uuid, number>;
 };

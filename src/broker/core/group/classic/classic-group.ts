@@ -7,6 +7,7 @@
 
 import { assert } from '../../../../base/assert.ts';
 import { newDeadline } from '../../../../base/collections/deadline-heap.ts';
+import { inHashOrder } from '../../../../base/text/java-hash.ts';
 import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import type { GroupProtocol } from '../group-command.ts';
 import type { GroupMetadata } from '../group-hard.ts';
@@ -236,7 +237,10 @@ export function supportsProtocols(
   );
 }
 
-/** Selects the group's protocol. Each member votes for its first protocol that all members support; most votes win. */
+/**
+ * Selects the group's protocol. Each member votes for its first protocol that all members support, and most votes win. As
+ * in Apache Kafka, a tie goes to the name that comes first in a HashMap, whichever member joined first.
+ */
 export function selectProtocol(group: ClassicGroup): string {
   assert(group.memberById.size > 0);
   const votesByProtocol: Map<string, number> = new Map();
@@ -247,15 +251,9 @@ export function selectProtocol(group: ClassicGroup): string {
     assert(vote !== undefined, 'a member was accepted without a protocol in common');
     votesByProtocol.set(vote.name, (votesByProtocol.get(vote.name) ?? 0) + 1);
   }
-  let winner = '';
-  let winnerVotes = 0;
-  for (const [name, votes] of votesByProtocol) {
-    if (votes > winnerVotes) {
-      winner = name;
-      winnerVotes = votes;
-    }
-  }
-  return winner;
+  return inHashOrder(votesByProtocol.keys()).reduce((winner, name) =>
+    votesByProtocol.get(name)! > votesByProtocol.get(winner)! ? name : winner,
+  );
 }
 
 export function startNextGeneration(group: ClassicGroup, wallMs: number): void {

@@ -13,6 +13,7 @@ import {
 } from '../consumer/consumer-working-state.ts';
 import { trackConnection } from '../evict-on-disconnect.ts';
 import type { JoinCommand } from '../group-command.ts';
+import { hasPendingOffsetsOf } from '../group-hard.ts';
 import {
   awaitJoin,
   completeJoin,
@@ -75,16 +76,19 @@ export function join(d: Decision, command: JoinCommand): void {
   let group = groupById.get(groupId);
   const isNewGroup = group === undefined;
   if (group === undefined) {
-    if (memberId !== '') {
-      refuse(d, command, memberId, ErrorCode.UNKNOWN_MEMBER_ID);
-      return;
-    }
-    // An empty consumer or streams group is replaced by a classic group.
+    // An empty consumer or streams group ends here, even if the member is then refused.
     if (consumerGroup !== undefined) {
       emitGroupTombstones(openConsumerWorkingState(d, groupId));
       forgetModernSoft(d, groupId);
     } else if (streamsGroup !== undefined) {
       removeStreamsGroup(d, streamsGroup);
+    }
+    if (memberId !== '') {
+      // Its offsets pass to a classic group. (Apache Kafka hides them until the group is created again.)
+      if (d.hard.offsetsByGroup.has(groupId) || hasPendingOffsetsOf(d.hard, groupId))
+        groupById.set(groupId, newClassicGroup(groupId, d.wallMs));
+      refuse(d, command, memberId, ErrorCode.UNKNOWN_MEMBER_ID);
+      return;
     }
     group = newClassicGroup(groupId, d.wallMs);
     groupById.set(groupId, group);
@@ -99,21 +103,21 @@ export function join(d: Decision, command: JoinCommand): void {
   } else {
     joinExistingMember(d, group, command);
   }
-  if (isNewGroup && !d.out.records.some(({ kind }) => kind === 'groupMetadata')) {
-    // Persist the new group now, so that it survives a coordinator failover.
-    d.out.records.push({
-      kind: 'groupMetadata',
-      groupId,
-      value: {
-        protocolType: null,
-        generationId: 0,
-        protocolName: null,
-        leaderId: null,
-        currentStateTimestampMs: group.currentStateTimestampMs,
-        members: [],
-      },
-    });
-  }
+  if (isNewGroup && !d.out.records.some(({ kind }) => kind === 'groupMetadata'))
+    persistNewGroup(d, group);
+}
+
+/** Writes the group without its members, so that it survives a coordinator failover before its first generation. */
+function persistNewGroup(d: Decision, { groupId, currentStateTimestampMs }: ClassicGroup): void {
+  const value = {
+    protocolType: null,
+    generationId: 0,
+    protocolName: null,
+    leaderId: null,
+    currentStateTimestampMs,
+    members: [],
+  };
+  d.out.records.push({ kind: 'groupMetadata', groupId, value });
 }
 
 function refuse(d: Decision, command: JoinCommand, memberId: string, errorCode: ErrorCode): void {

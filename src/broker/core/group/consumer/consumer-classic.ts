@@ -22,7 +22,7 @@ import { groupTimeouts } from '../modern/group-timeouts.ts';
 import { cancelMember, isMemberScheduled, scheduleMember } from '../modern/member-timers.ts';
 import { isWithinAssignmentInterval } from '../modern/modern-epochs.ts';
 import { findStaticMember, MemberState } from '../modern/modern-hard.ts';
-import { isRefusal } from '../modern/refusal.ts';
+import { isRefusal, refusal } from '../modern/refusal.ts';
 import { updateTargetAssignment } from './consumer-epochs.ts';
 import { fenceMembers } from './consumer-fence.ts';
 import type { ConsumerGroupView, ConsumerMember, ConsumerMemberMetadata } from './consumer-hard.ts';
@@ -56,7 +56,6 @@ export function joinConsumerGroup(d: Decision, command: JoinCommand, newMemberId
     return;
   }
   const full = checkGroupSize(d, work.group, memberId, command.groupInstanceId);
-  const subscription = readSubscription(command.protocols[0]?.metadata ?? Buffer.alloc(0));
   if (full !== null) {
     refuse('', full.errorCode);
   } else if (!supportsProtocols(work.group, command)) {
@@ -67,25 +66,23 @@ export function joinConsumerGroup(d: Decision, command: JoinCommand, newMemberId
     command.apiVersion >= FIRST_JOIN_WITH_REQUIRED_MEMBER_ID
   ) {
     refuse(memberId, ErrorCode.MEMBER_ID_REQUIRED);
-  } else if (subscription === undefined) {
-    refuse('', ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
   } else {
-    d.soft.connections.onRequest(command.groupId, memberId, command.connectionId);
-    joinAs(d, command, memberId, subscription);
+    joinAs(d, command, memberId);
   }
 }
 
 type Subscription = NonNullable<ReturnType<typeof readSubscription>>;
 
-function joinAs(
-  d: Decision,
-  command: JoinCommand,
-  memberId: string,
-  subscription: Subscription,
-): void {
+const MALFORMED_SUBSCRIPTION = refusal(
+  ErrorCode.INCONSISTENT_GROUP_PROTOCOL,
+  'The subscription is malformed.',
+);
+
+function joinAs(d: Decision, command: JoinCommand, memberId: string): void {
   const { groupId, groupInstanceId: instanceId, ticket, apiVersion } = command;
   const work = openConsumerWorkingState(d, groupId);
   const replaced = findStaticMember(work.group, instanceId);
+  const subscription = readSubscription(command.protocols[0]!.metadata);
   const member = subscribe(work, {
     memberId,
     instanceId,
@@ -93,13 +90,14 @@ function joinAs(
     owned: [],
     mayJoin: instanceId === null || command.memberId === '',
     isClassic: true,
-    refusal: null,
+    refusal: subscription === undefined ? MALFORMED_SUBSCRIPTION : null,
   });
-  if (isRefusal(member)) {
-    const response = joinErrorResponse(apiVersion, '', member.errorCode);
-    d.out.replies.push({ ticket, response });
+  if (isRefusal(member) || subscription === undefined) {
+    const { errorCode } = isRefusal(member) ? member : MALFORMED_SUBSCRIPTION;
+    d.out.replies.push({ ticket, response: joinErrorResponse(apiVersion, '', errorCode) });
     return;
   }
+  d.soft.connections.onRequest(groupId, memberId, command.connectionId);
   const before = work.group.memberById.has(memberId) ? member : undefined;
   const { sessionTimeoutMs, rebalanceTimeoutMs, protocols } = command;
   const metadata = metadataOf(command, member, subscription);
@@ -109,7 +107,11 @@ function joinAs(
   const spokeConsumer = replaced !== undefined && replaced.classic === null;
   const downgradesAtOnce = spokeConsumer && canDowngradeWithout(work, new Set());
   if (!downgradesAtOnce) {
-    updateTargetAssignment(work, groupTimeouts(d, groupId, 'consumer').assignmentIntervalMs);
+    updateTargetAssignment(
+      work,
+      memberId,
+      groupTimeouts(d, groupId, 'consumer').assignmentIntervalMs,
+    );
   }
   const isBehind = work.group.assignmentEpoch < work.group.groupEpoch;
   const updated =
@@ -144,7 +146,7 @@ function metadataOf(
   const { sessionTimeoutMs, rebalanceTimeoutMs, protocols } = command;
   return {
     instanceId: command.groupInstanceId ?? member.instanceId,
-    rackId: subscription.rackId === '' ? null : subscription.rackId,
+    rackId: subscription.rackId || member.rackId,
     clientId: command.clientId,
     clientHost: command.clientHost,
     subscribedTopicNames: [...new Set(subscription.topics)].sort(),

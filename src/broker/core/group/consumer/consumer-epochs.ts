@@ -39,21 +39,26 @@ export function updateSubscriptionMetadata(work: ConsumerWorkingState, mustBump:
   }
 }
 
-/** Returns the assignor that most members request, or the first configured one if no member requests any. */
-export function preferredAssignor(d: Decision, group: ConsumerGroupView): string {
-  const votes: Map<string, number> = new Map();
+/**
+ * Returns the assignor that most members request, or the first configured one if no member requests any. A tie goes to the
+ * earlier one in `assignors`. But in strict mode, as in Apache Kafka, it goes to the vote of `requesterId` if no other
+ * member shares that vote.
+ */
+export function preferredAssignor(
+  d: Decision,
+  group: ConsumerGroupView,
+  requesterId?: string,
+): string {
+  const votes = new Map(assignors.map(({ name }) => [name, 0]));
   for (const { serverAssignor } of group.memberById.values()) {
     if (serverAssignor !== null) votes.set(serverAssignor, (votes.get(serverAssignor) ?? 0) + 1);
   }
-  let winner = d.soft.config.consumer.assignors[0] ?? uniformAssignor.name;
-  let winnerVotes = 0;
-  for (const [name, count] of votes) {
-    if (count > winnerVotes) {
-      winner = name;
-      winnerVotes = count;
-    }
-  }
-  return winner;
+  const most = Math.max(...votes.values());
+  if (most === 0) return d.soft.config.consumer.assignors[0] ?? uniformAssignor.name;
+  const isRequesterFirst =
+    most === 1 && requesterId !== undefined && d.soft.config.consumer.favoursRequester;
+  const own = isRequesterFirst ? group.memberById.get(requesterId)?.serverAssignor : null;
+  return own ?? [...votes.keys()].find((name) => votes.get(name) === most)!;
 }
 
 /**
@@ -62,12 +67,13 @@ export function preferredAssignor(d: Decision, group: ConsumerGroupView): string
  */
 export function updateTargetAssignment(
   work: ConsumerWorkingState,
+  requesterId: string,
   assignmentIntervalMs: number,
 ): void {
   const { d, group } = work;
   if (group.groupEpoch <= group.assignmentEpoch) return;
   if (isWithinAssignmentInterval(d, group, assignmentIntervalMs)) return;
-  const name = preferredAssignor(d, group);
+  const name = preferredAssignor(d, group, requesterId);
   const assignor = assignors.find((candidate) => candidate.name === name) ?? uniformAssignor;
   const targets = assignor.assign(assignorInput(d, group));
   const epoch = { assignmentEpoch: group.groupEpoch, assignmentTimestampMs: d.wallMs };
@@ -80,19 +86,15 @@ function assignorInput(d: Decision, group: ConsumerGroupView): AssignorInput {
   const memberById: Map<string, AssignorMember> = new Map();
   const partitionCountByTopic: Map<Uuid, number> = new Map();
   const idsBySubscription: Map<string, ReadonlySet<Uuid>> = new Map();
-  const subscriptionBySet: Map<string, ReadonlySet<Uuid>> = new Map();
   for (const [memberId, member] of group.memberById) {
     const key = subscriptionKey(member);
     let topicIds = idsBySubscription.get(key);
     if (topicIds === undefined) {
-      const found = subscribedTopicIds(d, group, member);
-      for (const topicId of found) {
+      topicIds = subscribedTopicIds(d, group, member);
+      for (const topicId of topicIds) {
         const topic = d.soft.cluster.findTopicById(topicId);
         if (topic !== undefined) partitionCountByTopic.set(topicId, topic.partitionCount);
       }
-      const setKey = [...found].sort().join();
-      topicIds = subscriptionBySet.get(setKey) ?? found;
-      subscriptionBySet.set(setKey, topicIds);
       idsBySubscription.set(key, topicIds);
     }
     memberById.set(memberId, {
@@ -101,7 +103,9 @@ function assignorInput(d: Decision, group: ConsumerGroupView): AssignorInput {
       target: group.targetByMember.get(memberId) ?? EMPTY_TARGET,
     });
   }
-  return { memberById, isHomogeneous: subscriptionBySet.size <= 1, partitionCountByTopic };
+  const hasNamesAndRegex = group.memberCountByTopic.size > 0 && group.memberCountByRegex.size > 0;
+  const isHomogeneous = idsBySubscription.size <= 1 && !hasNamesAndRegex;
+  return { memberById, isHomogeneous, partitionCountByTopic };
 }
 
 /** Returns a key that identifies the member's subscription. Topic names contain no spaces, so it is unambiguous. */

@@ -137,7 +137,7 @@ function joinOrHeartbeat(
     'consumer',
   );
   const hasSubscriptionChanged = updateMember(work, memberId, member, command);
-  updateTargetAssignment(work, assignmentIntervalMs);
+  updateTargetAssignment(work, memberId, assignmentIntervalMs);
   const updated = reconcileMember(work, memberId, hasSubscriptionChanged, command.topicPartitions);
   scheduleMember(d, command.groupId, memberId, 'consumerSession', sessionTimeoutMs);
   const isFullRequest =
@@ -206,8 +206,9 @@ export function applyMetadata(
   metadata: ConsumerMemberMetadata,
   principal: string,
 ): boolean {
-  const isNewVote = metadata.serverAssignor !== (before?.serverAssignor ?? null);
-  const assignorBefore = isNewVote ? preferredAssignor(work.d, work.group) : null;
+  const assignorBefore = mayChangeAssignor(work, before, metadata)
+    ? preferredAssignor(work.d, work.group)
+    : null;
   if (before === undefined || !isSameMetadata(before, metadata)) {
     emitMember(work, memberId, metadata);
   }
@@ -217,13 +218,30 @@ export function applyMetadata(
   );
   const after = work.group.memberById.get(memberId)!;
   const regexChange = updateRegexSubscription(work, before, after, principal);
-  const hasOtherAssignor = isNewVote && preferredAssignor(work.d, work.group) !== assignorBefore;
+  const hasOtherAssignor =
+    assignorBefore !== null && preferredAssignor(work.d, work.group, memberId) !== assignorBefore;
   // Do not bump the group epoch for a new regex whose matching topics are not known yet. `resolveRegexes` bumps it
   // later.
   const mustBump = namesChanged || hasOtherAssignor || regexChange === 'updatedAndResolved';
   if (mustBump || hasMetadataExpired(work.d, work.groupId))
     updateSubscriptionMetadata(work, mustBump);
   return namesChanged || regexChange !== 'none';
+}
+
+/** Spares an ordinary heartbeat the count of all members' votes. */
+function mayChangeAssignor(
+  { d, group }: ConsumerWorkingState,
+  before: ConsumerMember | undefined,
+  { serverAssignor, classic }: ConsumerMemberMetadata,
+): boolean {
+  if (serverAssignor !== (before?.serverAssignor ?? null)) return true;
+  if (serverAssignor === null || classic !== null || !d.soft.config.consumer.favoursRequester)
+    return false;
+  // In strict mode, a member that is alone with its vote can win a tie at every heartbeat.
+  for (const other of group.memberById.values())
+    if (other.memberId !== before?.memberId && other.serverAssignor === serverAssignor)
+      return false;
+  return true;
 }
 
 function isSameMetadata(a: ConsumerMemberMetadata, b: ConsumerMemberMetadata): boolean {

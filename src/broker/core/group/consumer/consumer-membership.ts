@@ -102,7 +102,7 @@ export function subscribe(
   if (mayJoin) {
     const existing = findStaticMember(work.group, instanceId);
     return existing === undefined
-      ? newConsumerMember(memberId)
+      ? (work.group.memberById.get(memberId) ?? newConsumerMember(memberId))
       : replaceStaticMember(work, existing, joiner, instanceId);
   }
   const existing = validateStaticMember(work.group, memberId, instanceId);

@@ -79,15 +79,22 @@ export function openForHeartbeat(
 
 export function dropClassicGroup(d: Decision, group: ClassicGroup): void {
   d.out.records.push({ kind: 'groupMetadata', groupId: group.groupId, value: null });
-  for (const member of group.memberById.values()) {
-    completeJoinWithError(d, group, member, member.memberId, ErrorCode.REBALANCE_IN_PROGRESS);
-    completeSyncWithError(d, member, ErrorCode.REBALANCE_IN_PROGRESS);
-    d.soft.timers.cancel(member.session);
-  }
+  askWaitingMembersToRejoin(d, group);
+  for (const member of group.memberById.values()) d.soft.timers.cancel(member.session);
   for (const pending of group.pendingMemberById.values()) d.soft.timers.cancel(pending.session);
   d.soft.timers.cancel(group.joinTimer);
   d.soft.timers.cancel(group.syncTimer);
   d.soft.groupById.delete(group.groupId);
+}
+
+function askWaitingMembersToRejoin(d: Decision, group: ClassicGroup): void {
+  for (const member of group.memberById.values()) {
+    if (member.awaitedJoin === null && member.awaitedSyncTicket === null) continue;
+    completeJoinWithError(d, group, member, member.memberId, ErrorCode.REBALANCE_IN_PROGRESS);
+    completeSyncWithError(d, member, ErrorCode.REBALANCE_IN_PROGRESS);
+    // The session timer may have expired without effect during the wait.
+    rescheduleSession(d, member);
+  }
 }
 
 type Upgraded = {
@@ -118,6 +125,8 @@ function upgrade(
   if (classic.memberById.size + (isMember ? 0 : 1) > maxSize) {
     return cannot('the group size exceeds the consumer group maximum size.');
   }
+  // As in Apache Kafka, the waits end even if the conversion then fails.
+  askWaitingMembersToRejoin(d, classic);
   const members = readMembers(d, classic);
   if (typeof members === 'string') return cannot(members);
   if (requestError !== null) return requestError;
@@ -259,7 +268,8 @@ export function convertToClassic(
     members.push([member, group.targetByMember.get(memberId) ?? EMPTY_TARGET]);
   }
   const classic = newClassicGroup(groupId, d.wallMs);
-  classic.generationId = group.groupEpoch;
+  // A bump of the epoch by this same request does not count, because the rebalance that follows raises the generation.
+  classic.generationId = d.hard.consumerGroupById.get(groupId)!.groupEpoch;
   classic.protocolType = 'consumer';
   forgetModernSoft(d, groupId);
   emitGroupTombstones(work);

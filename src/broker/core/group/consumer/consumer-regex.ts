@@ -3,7 +3,8 @@
  *
  * As in Apache Kafka, resolution is asynchronous: a heartbeat only schedules it. The result is written as a record, and
  * bumps the group epoch if the subscribed topics changed. An expression is resolved again when topics are created and
- * every `group.consumer.regex.refresh.interval.ms`, but at most once in ten seconds.
+ * every `group.consumer.regex.refresh.interval.ms`. A heartbeat within ten seconds of the group's last result schedules
+ * nothing, even for a new expression.
  */
 import { compileRe2, RE2_PATTERN_CHARS_MAX } from '../../../../base/text/re2.ts';
 import type {
@@ -17,7 +18,7 @@ import type {
 import { modernSoftOf } from '../modern/member-timers.ts';
 import { hashOfTopics, markMetadataCurrent } from '../modern/modern-epochs.ts';
 import { bumpGroupEpoch } from './consumer-epochs.ts';
-import { type ConsumerMember, hasRegex } from './consumer-hard.ts';
+import type { ConsumerMember } from './consumer-hard.ts';
 import { emit, openConsumerWorkingState, subscribedTopicNames } from './consumer-working-state.ts';
 import { matchedTopics, matchSlice, startMatching } from './regex-matching.ts';
 
@@ -51,6 +52,8 @@ export function updateRegexSubscription(
   const oldPattern = before?.subscribedTopicRegex ?? '';
   const newPattern = after.subscribedTopicRegex ?? '';
   let change: RegexChange = 'none';
+  // The result of a regex that this request abandons counts too.
+  const mayResolve = !hasRecentResult(work);
   let isNew = false;
   if (oldPattern !== newPattern) {
     change = 'updated';
@@ -63,7 +66,7 @@ export function updateRegexSubscription(
       change = 'updatedAndResolved';
     }
   }
-  if (isNew || mustRefresh(work, after)) {
+  if (mayResolve && (isNew || mustRefresh(work))) {
     scheduleResolution(work, { principal, clientHost: after.clientHost });
   }
   return change;
@@ -77,10 +80,16 @@ export function forgetUnusedRegexes(work: ConsumerWorkingState, patterns: Iterab
   }
 }
 
-function mustRefresh(work: ConsumerWorkingState, member: ConsumerMember): boolean {
-  const { d, group } = work;
-  // Fast path: most groups use no regex. A member that subscribes by regex triggers the refresh with its own heartbeats.
-  if (!hasRegex(member) && group.regexByPattern.size === 0) return false;
+function hasRecentResult({ d, group }: ConsumerWorkingState): boolean {
+  for (const { timestampMs } of group.regexByPattern.values()) {
+    // The age is negative if the wall clock was set back.
+    const ageMs = d.wallMs - timestampMs;
+    if (ageMs >= 0 && ageMs < REFRESH_INTERVAL_MS_MIN) return true;
+  }
+  return false;
+}
+
+function mustRefresh({ d, group }: ConsumerWorkingState): boolean {
   const patternCount = group.memberCountByRegex.size;
   if (patternCount === 0) return false;
   if (patternCount !== group.regexByPattern.size) return true;
@@ -91,21 +100,12 @@ function mustRefresh(work: ConsumerWorkingState, member: ConsumerMember): boolea
   return false;
 }
 
-function scheduleResolution(
-  { d, groupId, group }: ConsumerWorkingState,
-  reader: RegexReader,
-): void {
+function scheduleResolution({ d, groupId }: ConsumerWorkingState, reader: RegexReader): void {
   const modern = modernSoftOf(d.soft, groupId);
   const { regex, regexRetryAtMs } = modern;
   if (d.soft.timers.isScheduled(regex)) return;
   modern.regexReader = reader;
-  let delayMs = 0;
-  for (const { timestampMs } of group.regexByPattern.values()) {
-    delayMs = Math.max(delayMs, timestampMs + REFRESH_INTERVAL_MS_MIN - d.wallMs);
-  }
-  // Cap the delay, in case the wall clock was set back.
-  const atMs = d.nowMs + Math.min(delayMs, REFRESH_INTERVAL_MS_MIN);
-  d.soft.timers.schedule(regex, Math.max(atMs, regexRetryAtMs));
+  d.soft.timers.schedule(regex, Math.max(d.nowMs, regexRetryAtMs));
 }
 
 /** The pause between matching two slices of topic names against a regex, so that each slice runs in its own tick. */
