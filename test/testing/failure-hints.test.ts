@@ -158,6 +158,8 @@ it.each<[string, Options]>([
   ['wonRace', ORDERS],
   ['twoGroups', ORDERS],
   ['successiveMembers', ORDERS],
+  ['twoMembersThenRecords', {}],
+  ['twoMembersOfTwoTopics', {}],
   ['twoMembers', { config: { 'group.initial.rebalance.delay.ms': 0 } }],
 ])('names no cause for %s', async (name, options) => {
   expect(await causesOf(name, options)).toEqual([]);

@@ -4,9 +4,6 @@ import { expect, it, onTestFinished } from 'vitest';
 import { reportOptionsFor } from '../../src/testing/faults/report-options.ts';
 import { startTestBroker, startTestCluster, WaitError } from '../../src/testing/index.ts';
 import { openShared, startSharedBroker } from '../../src/testing/library/shared-broker.ts';
-import { FETCH_BY_NAME, fetchRequest } from '../simulator/topics.ts';
-import { waitUntil } from '../support/progress.ts';
-import { TcpClient } from '../support/tcp-client.ts';
 
 const load = createRequire(import.meta.url);
 const { programs, kafkaAt, send, consume } = load('../cli/run/hint-programs.cjs');
@@ -43,23 +40,6 @@ it("names three causes: those of the wait's topic or group, and then the latest 
   expect(await blamedBy(kafka.group('b').ready(SHORT))).toEqual([...'bdc']);
   const fault = kafka.faults.add({ api: 'Produce', topic: 'a', error: 'INVALID_RECORD' });
   expect(await blamedBy(fault.hit(SHORT))).toEqual([...'adc']);
-});
-
-it('does not count the response to the last fetch of a member that has left as received', async () => {
-  await using kafka = await startTestBroker({ topics: { purchases: {} } });
-  const client = await TcpClient.open(Number(kafka.bootstrapServers.split(':')[1]));
-  onTestFinished(() => client.close());
-  const fetched = client.request('Fetch', FETCH_BY_NAME, {
-    ...fetchRequest('purchases', 0, 0),
-    minBytes: 1,
-    maxWaitMs: 60_000,
-  });
-  const { clientId } = await waitUntil(() => kafka.requests({ api: 'Fetch' })[0]);
-  const members = kafkaAt(kafka.bootstrapServers, { clientId });
-  await consume(members, { topic: 'purchases' });
-  await mistakes.misspelledTopic(members);
-  await fetched;
-  expect(await blamedBy(kafka.records('bills', ONE))).toEqual(['loyalty']);
 });
 
 it('names no cause from before a restore', async () => {

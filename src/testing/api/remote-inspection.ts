@@ -6,6 +6,8 @@ import type { TestingClient } from './testing-client.ts';
 
 /** An explanation only extends the message of a wait that has already timed out, so it must not delay that error. */
 const EXPLANATION_TIMEOUT_MS = 2000;
+/** This may be the first request to the testing API, which then has to load, on a machine that is busy with tests. */
+const CAUSES_TIMEOUT_MS = 10_000;
 
 /** @throws {TypeError} If an option is invalid. */
 export async function fetchAudit(api: TestingClient, options: AuditOptions): Promise<AuditReport> {
@@ -22,7 +24,7 @@ export function remoteGroupInspector(api: TestingClient, name: string): GroupIns
       return (await api.call('GET /inspect/why', { query: { name: group }, signal })).explanations;
     },
     causes: async (query) => {
-      const signal = AbortSignal.timeout(EXPLANATION_TIMEOUT_MS);
+      const signal = AbortSignal.timeout(CAUSES_TIMEOUT_MS);
       return (await api.call('POST /testing/causes', { body: { ...query, name }, signal })).hints;
     },
     positions: (group) => api.call('GET /testing/positions', { query: { group } }),

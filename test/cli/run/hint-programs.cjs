@@ -173,6 +173,25 @@ const programs = {
     await fetching(second);
     return (await joined).payload.memberAssignment[TOPIC].length === 1;
   },
+  /** The second member is late, but the records are written afterwards. */
+  async twoMembersThenRecords(kafka, secondTopic = TOPIC) {
+    await withAdmin(kafka, create);
+    const members = [await subscribed(kafka), await subscribed(kafka, { topic: secondTopic })];
+    for (const member of members) await fetching(member);
+    if (secondTopic === TOPIC) {
+      const received = new Promise((resolve) =>
+        members[1].on(members[1].events.END_BATCH_PROCESS, resolve),
+      );
+      await send(
+        kafka,
+        TOPIC,
+        [0, 1].map((partition) => ({ partition, value: 'a' })),
+      );
+      await received;
+    }
+    await Promise.all(members.map((it) => it.disconnect()));
+  },
+  twoMembersOfTwoTopics: (kafka) => programs.twoMembersThenRecords(kafka, 'refunds'),
   async successiveMembers(kafka) {
     await consume(kafka);
     await consume(kafka);

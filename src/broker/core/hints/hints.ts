@@ -1,16 +1,17 @@
 /** Derives from the client events of one cluster where a test's result may not be what it seems. Its memory is bounded. */
 import { unreachable } from '../../../base/assert.ts';
-import { RecentItems } from '../../../base/collections/recent-items.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { ClusterFacts } from '../why/node-facts.ts';
-import {
-  type ClientEvent,
-  type ConsumerEvent,
-  ENTRIES_MAX,
-  type ErrorEvent,
-  type LateMemberEvent,
+import type {
+  ClientEvent,
+  ConsumerEvent,
+  ErrorEvent,
+  LateMemberEvent,
+  ReceivedEvent,
 } from './client-events.ts';
+import { GroupReaders } from './group-readers.ts';
 import { LastErrors } from './last-errors.ts';
+import { LateMembers } from './late-members.ts';
 import { type LenientCall, LenientCalls } from './lenient-calls.ts';
 import { MisspelledTopics, type Misspelling, missingTopicOf } from './misspelled-topics.ts';
 import { ReceivedRecords } from './received-records.ts';
@@ -38,8 +39,9 @@ export class Hints {
   private readonly received: ReceivedRecords = new ReceivedRecords();
   private readonly skips: SkippedRecords = new SkippedRecords(this.received);
   private readonly typos: MisspelledTopics = new MisspelledTopics();
-  private readonly uncommitted: UncommittedRecords = new UncommittedRecords();
-  private readonly lateMembers: RecentItems<LateMemberEvent> = new RecentItems(ENTRIES_MAX);
+  private readonly readers: GroupReaders = new GroupReaders();
+  private readonly uncommitted: UncommittedRecords = new UncommittedRecords(this.readers);
+  private readonly lateMembers: LateMembers = new LateMembers();
 
   add(event: ClientEvent): void {
     const { calls, errors, received, skips, typos, uncommitted } = this;
@@ -94,7 +96,7 @@ export class Hints {
         };
       }),
       skips: this.skips.list(),
-      lateMembers: [...this.lateMembers.values()],
+      lateMembers: this.lateMembers.list(),
       misspellings: this.typos.list(this.received.unreadTopics(topics)),
       uncommitted: this.uncommitted.list(),
       deletedTopics: this.errors.listDeletedTopics(),
@@ -108,24 +110,33 @@ export class Hints {
     for (const it of [errors, skips, typos, uncommitted, lateMembers]) it.clear();
   }
 
+  private onReceived(event: ReceivedEvent): void {
+    const ranges = this.readers.deliveriesOf(event);
+    for (const it of [this.received, this.skips]) it.onReceived({ ...event, ranges });
+    for (const delivery of ranges) {
+      this.uncommitted.onDelivery(delivery);
+      if (event.isOngoing) this.lateMembers.onFirstDelivery(delivery);
+    }
+  }
+
   private addConsumerEvent(event: ConsumerEvent): void {
-    const { calls, received, skips, typos, uncommitted } = this;
+    const { calls, received, skips, typos, readers, lateMembers } = this;
     switch (event.kind) {
       case 'join':
-        for (const it of [calls, skips, typos, uncommitted]) it.onJoin(event);
+        for (const it of [calls, skips, typos, readers]) it.onJoin(event);
         return;
       case 'committed':
-        for (const it of [calls, skips, uncommitted]) it.onCommitted(event);
+        for (const it of [calls, skips, readers, lateMembers]) it.onCommitted(event);
         return;
       case 'listedEnd':
         skips.onListedEnd(event);
         return;
       case 'fetched':
-        skips.onFetched(event);
+        for (const it of [skips, readers]) it.onFetched(event);
         for (const it of event.offsets) received.onStart(it.topic, it.partition, it.offset);
         return;
       case 'received':
-        for (const it of [received, skips, uncommitted]) it.onReceived(event);
+        this.onReceived(event);
         return;
       case 'shareStart':
         skips.onShareStart(event);
@@ -136,13 +147,13 @@ export class Hints {
         skips.onGroupReceived(event.group);
         return;
       case 'groupActive':
-        uncommitted.onGroupActive(event.group);
+        readers.onGroupActive(event.group);
         return;
       case 'groupLeft':
-        uncommitted.onGroupLeft(event);
+        readers.onGroupLeft(event);
         return;
       case 'lateMember':
-        this.lateMembers.put(event.group, event);
+        lateMembers.onLateMember(event);
         return;
       default:
         unreachable(event);

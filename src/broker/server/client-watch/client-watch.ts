@@ -52,9 +52,9 @@ import {
 import type { NodeView } from '../../node/node-view.ts';
 import type { Partition } from '../../replication/partition.ts';
 import type { PartitionTable } from '../../replication/partition-table.ts';
-import { confirmDeliveries, finishDeliveries, noteDelivery } from './deliveries.ts';
+import { finishDeliveries, noteDelivery } from './deliveries.ts';
 import { GroupPresence } from './group-presence.ts';
-import { GroupStarts } from './group-starts.ts';
+import { GroupStarts, type Joiner } from './group-starts.ts';
 import { Outcomes } from './outcomes.ts';
 import { WatchedConnection } from './watched-connection.ts';
 
@@ -159,7 +159,6 @@ export class ClientWatch {
   ): void {
     if (context.apiKey === ApiKey.Fetch) {
       from.isOfConsumer = true;
-      confirmDeliveries(from, this.emit);
       this.onFetch(from, request as FetchRequest);
       return;
     }
@@ -227,11 +226,8 @@ export class ClientWatch {
 
   /** A consumer that has left may keep its connections, and any of those with its client id may be its own. */
   private onLeave(from: WatchedConnection, group: string): void {
-    for (const it of this.connections.values()) {
-      if (it.clientId !== from.clientId) continue;
-      finishDeliveries(it, this.emit);
-      it.unconfirmed ??= [];
-    }
+    for (const it of this.connections.values())
+      if (it.received.size > 0 && it.clientId === from.clientId) finishDeliveries(it, this.emit);
     this.presence.onLeave(from, group);
   }
 
@@ -322,7 +318,7 @@ export class ClientWatch {
     if (protocolType !== 'consumer' || protocols.length === 0) return;
     const topics = readSubscribedTopics(protocols[0]!.metadata) ?? [];
     this.emit({ kind: 'join', ...from.sender, group, topics });
-    this.noteIfLate(from, group, memberId, 'group.initial.rebalance.delay.ms');
+    this.noteIfLate(from, group, { memberId, topics }, 'group.initial.rebalance.delay.ms');
     const atMs = this.broker.nowMs;
     from.onResponse = ({ generationId, members }: JoinGroupResponse) => {
       // Only the leader's response lists the members.
@@ -350,11 +346,17 @@ export class ClientWatch {
     this.emit({ kind: 'join', ...from.sender, group, topics: [] });
     if (groups.statusOf(group, nowMs, wallMs) === undefined)
       this.groupStarts.onFirstRebalance(group, nowMs, [memberId]);
-    else this.noteIfLate(from, group, memberId, 'group.streams.initial.rebalance.delay.ms');
+    else
+      this.noteIfLate(
+        from,
+        group,
+        { memberId, topics: [] },
+        'group.streams.initial.rebalance.delay.ms',
+      );
   }
 
-  private noteIfLate(from: WatchedConnection, group: string, id: string, config: string): void {
-    const afterMs = this.groupStarts.findLateness(group, id, config);
+  private noteIfLate(from: WatchedConnection, group: string, member: Joiner, config: string): void {
+    const afterMs = this.groupStarts.findLateness(group, member, config);
     if (afterMs !== null) this.emit({ kind: 'lateMember', ...from.sender, group, afterMs, config });
   }
 

@@ -10,10 +10,6 @@ export function noteDelivery(
   offset: number,
   emit: ClientEventListener,
 ): void {
-  if (from.unconfirmed !== null) {
-    from.unconfirmed.push([partition, offset]);
-    return;
-  }
   const { topic, partitionIndex, highWatermark: endOffset } = partition;
   const known = from.received.get(partition);
   if (known !== undefined && offset >= known.offset && offset <= known.endOffset) {
@@ -25,14 +21,6 @@ export function noteDelivery(
   const range = { topic, partition: partitionIndex, offset, endOffset };
   from.received.set(partition, range);
   emit({ kind: 'received', ...from.sender, ranges: [{ ...range }], isOngoing: true });
-}
-
-/** The connection fetches again, so its consumer is not the one that has left. */
-export function confirmDeliveries(from: WatchedConnection, emit: ClientEventListener): void {
-  const { unconfirmed } = from;
-  if (unconfirmed === null) return;
-  from.unconfirmed = null;
-  for (const [partition, offset] of unconfirmed) noteDelivery(from, partition, offset, emit);
 }
 
 export function finishDeliveries(from: WatchedConnection, emit: ClientEventListener): void {

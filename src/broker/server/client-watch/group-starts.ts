@@ -1,8 +1,12 @@
 /** Notices a member that joins a new group too late for its first rebalance, but within Apache Kafka's initial delay. */
 import { RecentItems } from '../../../base/collections/recent-items.ts';
 import type { GroupHost } from '../../coordinators/groups/group-host.ts';
+import type { MemberStatus } from '../../core/group/group-status.ts';
 import { ENTRIES_MAX, KAFKA_INITIAL_DELAY_MS } from '../../core/hints/client-events.ts';
 import type { NodeView } from '../../node/node-view.ts';
+
+/** `topics` is empty if the subscription is unknown. */
+export type Joiner = { readonly memberId: string; readonly topics: readonly string[] };
 
 type FirstRebalance = { readonly atMs: number; readonly memberIds: readonly string[] };
 
@@ -21,16 +25,21 @@ export class GroupStarts {
   }
 
   /** Returns how long after the first member this one joins, or null if Apache Kafka would not have waited for it. */
-  findLateness(group: string, memberId: string, delayConfig: string): number | null {
+  findLateness(group: string, { memberId, topics }: Joiner, delayConfig: string): number | null {
     const { groups, config, nowMs, wallMs } = this.broker;
     const first = this.byGroup.find(group);
     if (first === undefined || first.memberIds.includes(memberId)) return null;
     this.byGroup.delete(group);
     if (nowMs - first.atMs >= KAFKA_INITIAL_DELAY_MS || config.int(delayConfig) > 0) return null;
     // The successor of a member that has left or died is not a second member.
+    // Members with different topics get the same partitions in any order.
+    const competes = ({ subscribedTopics }: MemberStatus): boolean =>
+      topics.length === 0 || subscribedTopics.some((it) => topics.includes(it));
     const hasFirst = groups
       .statusOf(group, nowMs, wallMs)
-      ?.members.some((it) => first.memberIds.includes(it.memberId) && !it.hasDisconnected);
+      ?.members.some(
+        (it) => first.memberIds.includes(it.memberId) && !it.hasDisconnected && competes(it),
+      );
     return hasFirst === true ? Math.round(nowMs - first.atMs) : null;
   }
 }

@@ -38,11 +38,6 @@ export class WatchedConnection {
   readonly fetched: WeakMap<Partition, number> = new WeakMap();
   /** The offsets that the connection is receiving from each partition. */
   readonly received: Map<Partition, PartitionOffset & { endOffset: number }> = new Map();
-  /**
-   * Not null from when a member with this client id has left until the next Fetch request. It collects the deliveries in
-   * between, because a closed consumer's last Fetch request may get records that the application never sees.
-   */
-  unconfirmed: (readonly [partition: Partition, offset: number])[] | null = null;
   /** The groups in which the connection belongs to a member. */
   readonly memberships: Set<string> = new Set();
   /** The share group for which the connection has last acquired records. */

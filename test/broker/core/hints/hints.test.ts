@@ -1,0 +1,92 @@
+/** The rules of the hints for orders of events that a real client produces only now and then. */
+import { expect, it } from 'vitest';
+import type { ClientEvent } from '../../../../src/broker/core/hints/client-events.ts';
+import { Hints } from '../../../../src/broker/core/hints/hints.ts';
+import { possibleCauses } from '../../../../src/broker/core/hints/possible-causes.ts';
+
+const PLACE = { topic: 'orders', partition: 0 };
+const from = (connection: string) => ({ clientId: 'shop', library: null, connection });
+const at = (offset: number) => [{ ...PLACE, offset }];
+
+function written(offset: number, isTransactional = false): ClientEvent {
+  return { kind: 'written', ...from('producer'), offsets: at(offset), isTransactional };
+}
+
+/** A member joins a new group, and starts at the end. Its connection has the name of the group. */
+function started(group: string, offset: number): ClientEvent[] {
+  return [
+    { kind: 'groupActive', group },
+    { kind: 'join', ...from(group), group, topics: ['orders'] },
+    { kind: 'committed', ...from(group), group, offsets: at(-1), isOfAllTopics: false },
+    { kind: 'listedEnd', ...from(group), offsets: at(offset) },
+    { kind: 'fetched', ...from(group), offsets: at(offset) },
+  ];
+}
+
+function received(group: string, offset: number, endOffset: number): ClientEvent[] {
+  const ranges = [{ ...PLACE, offset, endOffset }];
+  return [true, false].map((isOngoing) => ({
+    kind: 'received',
+    ...from(group),
+    ranges,
+    isOngoing,
+  }));
+}
+
+function left(group: string, committed: number): ClientEvent {
+  return { kind: 'groupLeft', group, offsets: at(committed) };
+}
+
+function causesOf(...events: (ClientEvent | ClientEvent[])[]): string[] {
+  const hints = new Hints();
+  for (const event of events.flat()) hints.add(event);
+  const causes = possibleCauses({ hints: hints.findings(null), facts: null, includesAudit: false });
+  return causes.map(({ sentence }) => sentence);
+}
+
+it('does not count the response to the last fetch of a group that has left as received', () => {
+  const first = [started('first', 0), written(0), received('first', 0, 1), left('first', 1)];
+  expect(causesOf(...first, written(1), received('first', 1, 2), started('late', 2))).toEqual([
+    expect.stringMatching(/^group late .* skipped offset 1, /),
+  ]);
+});
+
+it('names a group that has received nothing before a later one that has', () => {
+  const first = [written(0), started('first', 1)];
+  const second = [written(1), started('second', 2), received('second', 2, 3)];
+  expect(causesOf(...first, ...second)).toEqual([
+    expect.stringMatching(/^group first .* skipped offset 0, /),
+    expect.stringMatching(/^group second .* skipped offset 1, /),
+  ]);
+});
+
+it.each([
+  [false, ['group billing received offset 1 of orders-0, and left without a commit']],
+  [true, []],
+])(
+  'takes one uncommitted offset for a marker only after a transactional write: %s',
+  (isTransactional, causes) => {
+    const reading = [written(0, isTransactional), received('billing', 0, 2), left('billing', 1)];
+    expect(causesOf(started('billing', 0), ...reading)).toEqual(causes);
+  },
+);
+
+it('keeps an uncommitted record when the teardown deletes its topic, but not if that came first', () => {
+  const reading = [started('billing', 0), written(0), received('billing', 0, 2)];
+  const deleted: ClientEvent = { kind: 'deleteTopics', topics: ['orders'] };
+  expect(causesOf(...reading, left('billing', 1), deleted)).toHaveLength(1);
+  expect(causesOf(...reading, deleted, left('billing', 1))).toEqual([]);
+});
+
+it.each([
+  ['order', 'orders'],
+  ['odrers', 'orders'],
+  ['Orders', 'orders'],
+  ['orders-2', null],
+  ['orders-b', null],
+  ['orders-dlq', null],
+])('suggests for the missing topic %s: %s', (topic, likely) => {
+  const hints = new Hints();
+  hints.add({ kind: 'createTopics', topics: ['orders', 'orders-1', 'orders-a'] });
+  expect(hints.findings(null).likelyTopicOf(topic)).toBe(likely);
+});
