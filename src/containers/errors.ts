@@ -8,6 +8,9 @@ export { RefusalError as NeedsDockerError };
 /** A server has rejected a setting. The real image gets a try if there is a daemon, but may reject it too. */
 export class RejectedSettingError extends RefusalError {}
 
+/** A script changes a cluster property of Redpanda. Only a real broker would apply it, not a real client. */
+export class ClusterPropertyError extends RefusalError {}
+
 /** A port of the host cannot be bound. */
 export class PublishError extends UserError {}
 

@@ -9,6 +9,7 @@ import type { Parts } from '../../broker/parts.ts';
 import { parseCredentials } from '../../http/basic-authentication.ts';
 import { newApp, type Reply, type Request, type Url } from '../../http/fastify.ts';
 import { guardRequest } from '../../http/request-guard.ts';
+import { clusterProperties } from '../../protocol/config/redpanda-properties.ts';
 import { adminPolicy } from './admin-policy.ts';
 import { clusterHealth } from './cluster-health.ts';
 import { health } from './health.ts';
@@ -85,6 +86,9 @@ export async function newAdminApp(
     const report = await clusterHealth(view, others, parseCredentials(headers.authorization));
     return reply.code(report.status === 'unhealthy' ? 503 : 200).send(report);
   });
+  app.get<Url>('/v1/cluster_config', guard, (request, reply) =>
+    respond(view, ({ config }) => clusterProperties((key) => config.text(key)), request, reply),
+  );
   app.get<Url>('/metrics', guard, (request, reply) => metricsReply(view, others, request, reply));
   const inspections: readonly (readonly [string, Inspect])[] = [
     ['/inspect/tickets', inspectTickets],

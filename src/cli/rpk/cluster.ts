@@ -1,10 +1,18 @@
-/** `rpk cluster health` and `rpk cluster info`. */
+/** `rpk cluster health`, `rpk cluster info` and `rpk cluster config set`. */
 import { UserError } from '../../base/user-error.ts';
 import type { HealthOverview } from '../../broker/admin/redpanda-health.ts';
 import { Admin } from '../../client/admin/admin.ts';
+import { checkResponse } from '../../client/kafka-error.ts';
+import { findPropertyRefusal, parseAssignment } from '../../containers/shell/cluster-property.ts';
+import type { RpkArguments } from '../../containers/shell/tool-syntax.ts';
 import { describeForeignResponse, parseAdminBody } from '../../http/admin-response.ts';
 import { describeFetchError, realFetch } from '../../http/real-fetch.ts';
 import { sleep } from '../../platform/timers.ts';
+import {
+  type ClusterProperties,
+  clusterProperties,
+} from '../../protocol/config/redpanda-properties.ts';
+import { ConfigResourceType } from '../../protocol/config/resource-type.ts';
 import { printLine, printNote } from '../output.ts';
 import { useClient } from '../use-client.ts';
 
@@ -20,7 +28,9 @@ export async function printHealth(
   waits: boolean,
 ): Promise<void> {
   const ask = (): Promise<HealthOverview> =>
-    adminHosts === undefined ? askBroker(bootstrapServer) : askAdmin(adminHosts);
+    adminHosts === undefined
+      ? askBroker(bootstrapServer)
+      : askAdmin(adminHosts, 'cluster/health_overview', 'all_nodes');
   const overview = waits ? await askUntilHealthy(ask) : await ask();
   printLine('CLUSTER HEALTH OVERVIEW\n=======================');
   printLine(`Healthy:                          ${overview.is_healthy}`);
@@ -57,15 +67,20 @@ function askBroker(bootstrapServer: string | undefined): Promise<HealthOverview>
   });
 }
 
-async function askAdmin(hosts: string): Promise<HealthOverview> {
+/** Returns the first response that has `field`. */
+async function askAdmin<Body>(
+  hosts: string,
+  path: string,
+  field: keyof Body & string,
+): Promise<Body> {
   const failures: string[] = [];
   for (const host of hosts.split(',').map((it) => it.trim())) {
     const address = /:\d+\/?$/.test(host) ? host.replace(/\/$/, '') : `${host}:9644`;
-    const url = `${address.includes('://') ? '' : 'http://'}${address}/v1/cluster/health_overview`;
+    const url = `${address.includes('://') ? '' : 'http://'}${address}/v1/${path}`;
     try {
       const response = await realFetch(url, { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
-      const overview = parseAdminBody<HealthOverview>(await response.text(), 'all_nodes');
-      if (response.ok && overview !== null) return overview;
+      const body = parseAdminBody<Body>(await response.text(), field);
+      if (response.ok && body !== null) return body;
       failures.push(describeForeignResponse(address, response.status));
     } catch (error) {
       failures.push(`${address}: ${describeFetchError(error)}`);
@@ -82,5 +97,33 @@ export async function printCluster(bootstrapServer: string | undefined): Promise
       const mark = nodeId === controllerId ? '*' : '';
       printLine(`${`${nodeId}${mark}`.padEnd(4)}  ${host.padEnd(9)}  ${port}`);
     }
+  });
+}
+
+/** Succeeds if the broker already has the value. It asks the admin API if `adminHosts` is given. */
+export async function setProperty(
+  adminHosts: string | undefined,
+  bootstrapServer: string | undefined,
+  { operands, foreign }: RpkArguments,
+): Promise<void> {
+  if (foreign.length > 0) throw new UserError(`rpk cluster config set has no option ${foreign[0]}`);
+  const assignment = parseAssignment(operands);
+  const present = await (adminHosts === undefined
+    ? describeProperties(bootstrapServer)
+    : askAdmin<ClusterProperties>(adminHosts, 'cluster_config', 'auto_create_topics_enabled'));
+  const refusal = findPropertyRefusal(assignment, present);
+  if (refusal !== null) throw new UserError(`the command ${refusal}`);
+  printLine(`${assignment.property} is already ${assignment.value}`);
+}
+
+function describeProperties(bootstrapServer: string | undefined): Promise<ClusterProperties> {
+  return useClient({ bootstrapServer }, async (client) => {
+    const { brokers } = await client.fetchMetadata([]);
+    const resource = { type: ConfigResourceType.BROKER, name: String(brokers[0]?.nodeId ?? '') };
+    const { errorCode, errorMessage, configs } = await new Admin(client).configs.describeOne(
+      resource,
+    );
+    checkResponse("describing the broker's configs", errorCode, errorMessage);
+    return clusterProperties((key) => configs.find(({ name }) => name === key)?.value ?? null);
   });
 }

@@ -3,7 +3,8 @@ import type { ToolSyntax } from '../../containers/shell/tool-syntax.ts';
 import { renameRemovedOptions } from '../kafka-tools/removed-options.ts';
 import { ToolOptions } from '../kafka-tools/tool-options.ts';
 import { KAFKA_TOOL_NAMES, loadKafkaTool } from '../kafka-tools/tools.ts';
-import { isRpkCommand, takeAddresses } from './rpk.ts';
+import { findMissingRpkOption } from './missing-options.ts';
+import { parseRpk } from './rpk-syntax.ts';
 
 export const TOOL_SYNTAX: ToolSyntax = {
   kafkaToolNames: KAFKA_TOOL_NAMES,
@@ -13,6 +14,6 @@ export const TOOL_SYNTAX: ToolSyntax = {
     const { given, rest } = ToolOptions.parse(table, replaced, shortNames);
     return { given, rest, zookeeper, namesFile: (option) => table[option]?.[0] === 'file' };
   },
-  isRpkCommand,
-  parseRpk: takeAddresses,
+  parseRpk,
+  findMissingRpkOption,
 };

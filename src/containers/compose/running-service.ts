@@ -3,7 +3,12 @@ import { once } from 'node:events';
 import { posix } from 'node:path';
 import { findCause, messageOf } from '../../base/error-message.ts';
 import { UserError } from '../../base/user-error.ts';
-import { MissingFileError, NeedsDockerError, RejectedSettingError } from '../errors.ts';
+import {
+  ClusterPropertyError,
+  MissingFileError,
+  NeedsDockerError,
+  RejectedSettingError,
+} from '../errors.ts';
 import { runProgram } from '../shell/shell.ts';
 import type { Container } from '../stack/container.ts';
 import type { Stack } from '../stack/stack.ts';
@@ -169,7 +174,9 @@ export class RunningService {
       const reason = messageOf(error);
       const output = this.lastOutput.replace(`\n  ${reason.slice(0, 300)}`, '');
       const needsShell =
-        error instanceof NeedsDockerError && !(error instanceof RejectedSettingError);
+        error instanceof NeedsDockerError &&
+        !(error instanceof RejectedSettingError) &&
+        (this.isServer || !(error instanceof ClusterPropertyError));
       const isOldData =
         this.settings.setUps !== null && /already exists|cluster.id|node.id/i.test(reason + output);
       throw serviceError(

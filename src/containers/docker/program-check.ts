@@ -15,6 +15,12 @@ type Words = readonly string[];
 
 export type ImageContents = { readonly programs: ReadonlySet<string>; readonly tools: ToolSyntax };
 
+/**
+ * With `commands`, the options of `rpk` are not checked, and `cluster config` counts as missing. A broker's image is
+ * chosen in that way and must stay the same between releases, because the other image cannot read its records.
+ */
+export type RpkCheck = 'commands' | 'options';
+
 const PATH: Words = ['/usr/local/bin', '/usr/bin', '/opt/kafka/bin'];
 const BUILTINS: Words = [
   ...': [ break cd continue declare exit export getopts kill let local mapfile read'.split(' '),
@@ -46,14 +52,16 @@ export class ProgramCheck {
   /** Every command that was found, with the values of the known variables. */
   readonly commands: Words[] = [];
   private readonly image: ImageContents;
+  private readonly rpkCheck: RpkCheck;
   private readonly files: MountedFiles;
   private readonly variables: Map<string, string>;
   private readonly functions: Set<string> = new Set();
   private directory: string;
   private scriptCount: number = 0;
 
-  constructor(service: ComposeService, image: ImageContents) {
+  constructor(service: ComposeService, image: ImageContents, rpkCheck: RpkCheck) {
     this.image = image;
+    this.rpkCheck = rpkCheck;
     this.files = new MountedFiles(service.mounts);
     this.variables = new Map([['KAFKA_HOME', '/opt/kafka'], ...service.environment]);
     this.directory = service.workingDir || '/';
@@ -101,10 +109,16 @@ export class ProgramCheck {
 
   private inRpk(args: Words): string | undefined {
     if (/^redpanda\s+start\b/.test(args.join(' '))) return undefined;
-    const { others, ignored } = this.image.tools.parseRpk(args, {});
-    const command = others.slice(0, 2).join(' ');
-    if (!this.image.tools.isRpkCommand(command)) return `rpk ${command}`;
-    return ignored.length === 0 ? undefined : `rpk -X ${ignored[0]}`;
+    const { tools } = this.image;
+    const { command, isSupported, ignored } = tools.parseRpk(args, {});
+    const checksOptions = this.rpkCheck === 'options';
+    if (!isSupported) return `rpk ${command}`;
+    if (command === 'cluster config set' && !checksOptions) return 'rpk cluster config';
+    if (ignored.length > 0) return `rpk -X ${ignored[0]}`;
+    // A variable may have held several options.
+    const words = args.flatMap((it) => (/^-[\w-]+\s/.test(it) ? it.trim().split(/\s+/) : it));
+    const option = checksOptions && tools.findMissingRpkOption(tools.parseRpk(words, {}));
+    return option ? `rpk ${command} ${option}` : undefined;
   }
 
   private inFile(word: string, args: Words = []): string | undefined {

@@ -97,7 +97,8 @@ function replace(
   const mounts = new Map([...given.mounts].filter(([target]) => !data.mounts.has(target)));
   const service = { ...given, mounts };
   const { words, fields } = commandFor(service, image);
-  const check = new ProgramCheck(service, contents);
+  const rpkCheck = part === 'broker' ? 'commands' : 'options';
+  const check = new ProgramCheck(service, contents, rpkCheck);
   const { stopHooks = [] } = service;
   const missing = [
     words,
@@ -112,13 +113,17 @@ function replace(
   const obstacle =
     part === 'set-up' ? undefined : findObstacle(service, part, image, check.commands);
   if (obstacle !== undefined) return obstacle;
-  const unchecked = new ProgramCheck(service, contents).findMissing(service.healthCheck);
   const createsTopics = /--create|topic create/.test(service.healthCheck.join(' '));
+  const unchecked = new ProgramCheck(
+    service,
+    contents,
+    createsTopics ? rpkCheck : 'options',
+  ).findMissing(service.healthCheck);
   if (unchecked !== undefined && (part === 'set-up' || createsTopics))
     return `its health check runs ${unchecked}, which Odradek's image cannot run`;
   // Earlier releases replaced such a broker, and its own image would take its records away.
   const missingAtStop = stopHooks
-    .map((it) => new ProgramCheck(service, contents).findMissing(it))
+    .map((it) => new ProgramCheck(service, contents, rpkCheck).findMissing(it))
     .find((it) => it !== undefined);
   const variables = part === 'broker' ? brokerVariables(service, image) : {};
   const release = variables['KAFKA_ODRADEK_KAFKA_VERSION'];

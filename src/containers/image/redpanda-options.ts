@@ -10,6 +10,11 @@ import { propertiesFromEnvironment } from '../../platform/config/environment.ts'
 import { findBrokerDefinition } from '../../protocol/config/config-definitions.ts';
 import { ConfigError, parseConfigValue } from '../../protocol/config/config-value.ts';
 import { type HostAndPort, hostAndPortText, isAnyHost } from '../../protocol/config/endpoints.ts';
+import {
+  ALWAYS_ON,
+  CONFIG_BY_PROPERTY,
+  configText,
+} from '../../protocol/config/redpanda-properties.ts';
 import { type NodeOptions, WILDCARD_ADVERTISED_HOST } from '../../start/node-properties.ts';
 import { NeedsDockerError } from '../errors.ts';
 import type { ContainerFiles, Warn } from './container-files.ts';
@@ -48,20 +53,6 @@ export type RedpandaOptions = {
   readonly restProxies: readonly HostAndPort[];
 };
 
-/** The config for each cluster property that is translated. */
-export const CONFIG_BY_PROPERTY: ReadonlyMap<string, string> = new Map([
-  ['auto_create_topics_enabled', 'auto.create.topics.enable'],
-  ['default_topic_partitions', 'num.partitions'],
-  ['default_topic_replications', 'default.replication.factor'],
-  ['kafka_batch_max_bytes', 'message.max.bytes'],
-  ['log_cleanup_policy', 'log.cleanup.policy'],
-  ['log_compression_type', 'compression.type'],
-  ['log_retention_ms', 'log.retention.ms'],
-  ['log_segment_ms', 'log.roll.ms'],
-]);
-/** Properties that ask for what Odradek always does. */
-export const ALWAYS_ON: RegExp =
-  /^(?:enable_idempotence|enable_transactions|developer_mode|empty_seed_starts_cluster)$/;
 /** The settings that describe a node in redpanda.yaml, as opposed to cluster properties. */
 const NODE_SETTING =
   /^(?:data_directory|node_id|seed_servers|admin|rpc_server|kafka_api(?:_tls)?|advertised_\w+)$/;
@@ -217,7 +208,7 @@ function setProperty(
   value: string,
   warn: Warn,
 ): void {
-  const text = key === 'compression.type' && value === 'none' ? 'uncompressed' : value;
+  const text = configText(key, value);
   try {
     parseConfigValue(findBrokerDefinition(key)!, text);
     properties.set(key, text);

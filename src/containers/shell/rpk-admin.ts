@@ -3,8 +3,9 @@ import { extname } from 'node:path/posix';
 import { parseArgs } from 'node:util';
 import { decodeText } from '../../base/text/decode-text.ts';
 import { readFile, unsupported } from '../../interpreter/process.ts';
-import { NeedsDockerError } from '../errors.ts';
-import { ALWAYS_ON, CONFIG_BY_PROPERTY } from '../image/redpanda-options.ts';
+import { clusterProperties } from '../../protocol/config/redpanda-properties.ts';
+import { ClusterPropertyError, NeedsDockerError } from '../errors.ts';
+import { findPropertyRefusal, parseAssignment } from './cluster-property.ts';
 import { curl } from './http-clients.ts';
 import { findEndpoint, type Process } from './process.ts';
 
@@ -13,11 +14,6 @@ const TYPES: Readonly<Record<string, string>> = {
   '.avro': 'avro',
   '.proto': 'protobuf',
   '.json': 'json',
-};
-const DEFAULTS: Readonly<Record<string, string>> = {
-  'auto.create.topics.enable': 'true',
-  'num.partitions': '1',
-  'default.replication.factor': '1',
 };
 const TEXT = { type: 'string', multiple: true } as const;
 const OPTIONS = {
@@ -69,22 +65,17 @@ export function runRpkAdmin(args: readonly string[], process: Process): Promise<
   );
 }
 
-/** Succeeds if the broker already has the value. Kafka cannot change the commonest of these configs while it runs. */
+/** Succeeds if the broker already has the value. */
 async function setProperty(
   operands: readonly string[],
   admin: string,
   process: Process,
 ): Promise<number> {
-  const [property = '', value, other] = operands.flatMap((it) => it.split('='));
   const [host = '', port = '9644'] = admin.replace(/^http:\/\//, '').split(/[:,]/);
   const launch = findEndpoint(host, port, process)?.launch;
   if (launch === undefined) throw new NeedsDockerError(`it finds no admin API at ${host}:${port}`);
-  const key = CONFIG_BY_PROPERTY.get(property);
-  if (ALWAYS_ON.test(property) && value === 'true' && other === undefined) return 0;
-  if (key === undefined || other !== undefined)
-    throw unsupported(`rpk cluster config set ${property}`);
-  if (value === (launch.nodes.config.staticProperties.get(key) ?? DEFAULTS[key])) return 0;
-  throw new NeedsDockerError(
-    `it changes ${property}, which Odradek sets only at startup: add --override ${key}=${value}`,
-  );
+  const present = clusterProperties((key) => launch.nodes.config.text(key));
+  const refusal = findPropertyRefusal(parseAssignment(operands), present);
+  if (refusal !== null) throw new ClusterPropertyError(`it ${refusal}`);
+  return 0;
 }

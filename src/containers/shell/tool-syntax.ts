@@ -6,9 +6,9 @@ type Words = readonly string[];
 export type ToolSyntax = {
   readonly kafkaToolNames: Words;
   parseKafkaTool(name: string, args: Words): Promise<KafkaToolArguments>;
-  /** Returns whether two words, such as `topic list`, are a supported command for a running broker. */
-  isRpkCommand(command: string): boolean;
   parseRpk(args: Words, environment: Environment): RpkArguments;
+  /** Returns the first option or value of a supported command that `odradek rpk` refuses or ignores. */
+  findMissingRpkOption(args: RpkArguments): string | undefined;
 };
 
 type KafkaToolArguments = {
@@ -20,10 +20,34 @@ type KafkaToolArguments = {
   namesFile(option: string): boolean;
 };
 
-type RpkArguments = {
+export type RpkOption = {
+  /** The long name, such as `--set`. */
+  readonly name: string;
+  /** The name as it was written. */
+  readonly flag: string;
+  readonly value?: string | undefined;
+};
+
+export type RpkArguments = {
   readonly brokers?: string | undefined;
   readonly admin?: string | undefined;
-  /** The names of the `-X` options that have no effect. */
+  /** The names of the `-X` options that have no effect, without their values, which may be passwords. */
   readonly ignored: Words;
+  /** All words but the addresses and the `-X` options. */
   readonly others: Words;
+  /** The command's name, such as `topic list`. */
+  readonly command: string;
+  /** Whether Odradek has the command for a running broker. */
+  readonly isSupported: boolean;
+  /** What follows the command's name: the known options, and all other words as they were written. */
+  readonly items: readonly (RpkOption | string)[];
+  readonly operands: Words;
+  /** The unknown options. They may be those of an `odradek` command, and name a file or a server. */
+  readonly foreign: Words;
 };
+
+/** Returns an item of a command as one word, in which no value can be mistaken for an option. */
+export function rpkWord(item: RpkOption | string): string {
+  if (typeof item === 'string') return item;
+  return item.value === undefined ? item.name : `${item.name}=${item.value}`;
+}

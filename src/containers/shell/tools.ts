@@ -25,6 +25,7 @@ import type { Endpoint, KafkaAccess } from './machine.ts';
 import type { Process } from './process.ts';
 import { takeLogin } from './rpk-login.ts';
 import { parseScramUsers } from './scram-users.ts';
+import { rpkWord } from './tool-syntax.ts';
 
 type Words = readonly string[];
 
@@ -35,11 +36,6 @@ const POLL_MS = 20;
 const OUTSIDE_CONFIG = /store\.location|\.endpoint\.url|config\.providers|keyTab/;
 const SCHEMA_FILE = /^\s*((?:key|value)\.schema\.file)\s*=(.*)$/s;
 const NEW_LISTENERS = /^--add-config=advertised\.listeners=\[([^\]]+)\]$/;
-/** The options of `rpk` that are passed on. None of them names a file or a server. */
-const RPK_OPTION = new RegExp(
-  '^(?:-[Hcefgknoprwz]|-[npr]?\\d+|--(?:acks|compression|delete|exit-when-healthy|format|group|header|' +
-    'if-not-exists|key|meta-only|num|offset|partitions?|pretty-print|read-committed|regex|replicas|set|topic-config|watch))$',
-);
 
 export async function runKafkaTool(name: string, args: Words, process: Process): Promise<number> {
   const { machine } = process;
@@ -92,21 +88,14 @@ export async function runKafkaTool(name: string, args: Words, process: Process):
 }
 
 export async function runRpkTool(args: Words, process: Process): Promise<number> {
-  const { parseRpk, isRpkCommand } = process.machine.tools;
   const { login, rest } = takeLogin(args, process);
-  const { brokers, admin, ignored, others } = parseRpk(
-    rest,
-    Object.fromEntries(process.environment),
-  );
-  const command = others.slice(0, 2).join(' ');
-  if (!isRpkCommand(command)) throw unsupported(`rpk ${command}`);
+  const { brokers, admin, ignored, command, isSupported, items, operands, foreign } =
+    process.machine.tools.parseRpk(rest, Object.fromEntries(process.environment));
+  if (!isSupported) throw unsupported(`rpk ${command}`);
   if (ignored.length > 0) throw unsupported(`rpk -X ${ignored[0]}`);
-  const words = others.map((word) => {
-    const [option = ''] = word.split('=');
-    if (word.startsWith('-') && !RPK_OPTION.test(option)) throw unsupported(`rpk ${option}`);
-    // `odradek produce` would take `-f` for a file.
-    return option === '-f' ? word.replace('-f', '--format') : word;
-  });
+  if (foreign.length > 0) throw unsupported(`rpk ${foreign[0]}`);
+  // With long names, `odradek produce` cannot take `-f` for a file.
+  const words = [...command.split(' '), ...items.map(rpkWord)];
   if (admin !== undefined && brokers === undefined && ownListeners(process).length === 0)
     return runOdradek(['rpk', ...words, '-X', `admin.hosts=${admin}`], [], '', process);
   if (brokers === undefined) await untilStarted(['localhost'], process);
@@ -121,14 +110,8 @@ export async function runRpkTool(args: Words, process: Process): Promise<number>
   } else if (takeLogin(args, { ...process, environment: new Map() }).login !== undefined)
     throw unsupported('rpk -X user');
   if (/^topic (?:create|produce)$/.test(command))
-    process.onTopicUse?.({ names: rpkOperands(words.slice(2)), kafka, isWrite: true });
+    process.onTopicUse?.({ names: operands, kafka, isWrite: true });
   return runOdradek(['rpk', ...words], [], servers, process);
-}
-
-/** Returns the words that are neither an option nor its value. */
-function rpkOperands(words: Words): Words {
-  const takesValue = /^(?:-[a-zA-Z]|--(?!if-not-exists)[a-z-]+)$/;
-  return words.filter((it, at) => !it.startsWith('-') && !takesValue.test(words[at - 1] ?? ''));
 }
 
 /** Returns the Kafka listeners of the container, each with its port there. */

@@ -177,3 +177,115 @@ describe('rpk', () => {
     await expect(run(`rpk topic consume events ${options}`)).rejects.toThrow('is not supported');
   });
 });
+
+describe("rpk's topic commands", () => {
+  const configOf = async (topic: string, key: string): Promise<string | undefined> =>
+    (await run(`rpk topic describe ${topic} -c`))
+      .split('\n')
+      .find((it) => it.startsWith(`${key} `))
+      ?.replace(/ +/g, ' ');
+
+  beforeAll(async () => {
+    const server = `--brokers ${broker.bootstrapServers}`;
+    await run(`rpk topic create loans fines -p2 ${server}`);
+    await run(`rpk topic produce loans -p 1 ${server}`, 'a\nb\n');
+  });
+
+  it("rpk topic list has rpk's header, and lists the named topics", async () => {
+    expect(await run('rpk topic list')).toMatch(/^NAME +PARTITIONS {2}REPLICAS\n/);
+    expect(await run('rpk topic ls loans fines')).toBe(
+      'NAME   PARTITIONS  REPLICAS\nfines  2           1\nloans  2           1\n',
+    );
+    await expect(run('rpk topic list unknown')).rejects.toThrow('topic unknown does not exist');
+  });
+
+  it('rpk topic alter-config sets and deletes the configs of several topics', async () => {
+    expect(
+      await run('rpk topic alter-config loans fines -s retention.ms=6 -ssegment.ms:7 --no-confirm'),
+    ).toBe('TOPIC  STATUS\nloans  OK\nfines  OK\n');
+    expect(await configOf('fines', 'segment.ms')).toBe('segment.ms 7 DYNAMIC_TOPIC_CONFIG');
+    await run('rpk topic alter-config fines -d retention.ms');
+    expect(await configOf('fines', 'retention.ms')).toBe('retention.ms 604800000 DEFAULT_CONFIG');
+    expect(await configOf('loans', 'retention.ms')).toBe('retention.ms 6 DYNAMIC_TOPIC_CONFIG');
+    await run('rpk topic alter-config loans fines --delete retention.ms --delete=segment.ms');
+  });
+
+  it('rpk topic alter-config fails if one topic fails, and alters the others', async () => {
+    await expect(run('rpk topic alter-config none fines -s flush.ms=9')).rejects.toThrow(
+      'topic none does not exist',
+    );
+    expect(await configOf('fines', 'flush.ms')).toBe('flush.ms 9 DYNAMIC_TOPIC_CONFIG');
+  });
+
+  const SUMMARY = 'NAME        loans\nPARTITIONS  2\nREPLICAS    1\n';
+  const PARTITIONS = [
+    'PARTITION  LEADER  EPOCH  REPLICAS  LOG-START-OFFSET  HIGH-WATERMARK',
+    '0          1       0      [1]       0                 0',
+    '1          1       0      [1]       0                 2\n',
+  ].join('\n');
+
+  it.each([
+    ['-s', SUMMARY],
+    ['--print-partitions', PARTITIONS],
+    ['-ps', `SUMMARY\n=======\n${SUMMARY}\nPARTITIONS\n==========\n${PARTITIONS}`],
+    ['-s --print-all=false', SUMMARY],
+  ])('rpk topic describe %s', async (options, expected) => {
+    expect(await run(`rpk topic describe loans ${options}`)).toBe(expected);
+  });
+
+  it.each([
+    ['loans', 'SUMMARY CONFIGS'],
+    ['loans -a', 'SUMMARY CONFIGS PARTITIONS'],
+    ['loans fines -c', 'SUMMARY CONFIGS PARTITIONS SUMMARY CONFIGS PARTITIONS'],
+  ])('rpk topic describe %s prints the sections %s', async (words, sections) => {
+    const text = await run(`rpk topic describe ${words}`);
+    expect(text.match(/^\w+(?=\n=)/gm)?.join(' ')).toBe(sections);
+  });
+
+  it('rpk topic describe fails for a missing topic, by which scripts detect it', async () => {
+    await expect(run('rpk topic describe none')).rejects.toThrow('topic none does not exist');
+  });
+
+  it("rpk topic create takes -1 for the broker's defaults", async () => {
+    await run('rpk topic create defaults -p -1 -r=-1 -c cleanup.policy:compact');
+    expect(await configOf('defaults', 'cleanup.policy')).toContain('compact DYNAMIC');
+  });
+
+  it("rpk's topic commands still take the options of odradek's", async () => {
+    await run('rpk topic alter-config fines -p 3 --set flush.ms=8 -c flush.messages=5');
+    const [topic] = JSON.parse(await run('rpk topic describe fines --json'));
+    expect(topic.configs).toMatchObject({ 'flush.ms': '8', 'flush.messages': '5' });
+    expect(JSON.parse(await run('rpk topic list --json'))).toContainEqual(
+      expect.objectContaining({ name: 'fines', partitions: 3 }),
+    );
+  });
+});
+
+describe.each(['Kafka', 'admin'])('rpk cluster config set through the %s API', (api) => {
+  const set = (words: string): Promise<string> => {
+    if (api === 'Kafka') return run(`rpk cluster config set ${words}`);
+    vi.mocked(readLocalBroker).mockReturnValue(null);
+    return run(`rpk cluster config set ${words} --api-urls ${new URL(broker.adminUrl!).host}`);
+  };
+
+  it.each([
+    'auto_create_topics_enabled true',
+    'default_topic_partitions=1 --no-confirm',
+    'log_retention_ms 604800000',
+    'enable_idempotence true',
+  ])('rpk cluster config set accepts the present value: %s', async (words) => {
+    expect(await set(words)).toContain('already');
+  });
+
+  it.each([
+    ['auto_create_topics_enabled false', '--override auto.create.topics.enable=false'],
+    ['auto_create_topics_enabled=false', '--set redpanda.auto_create_topics_enabled=false'],
+    ['log_compression_type none', '--override compression.type=uncompressed'],
+    ['log_retention_ms=-1', '--override log.retention.ms=-1'],
+    ['default_topic_partitions many', 'num.partitions'],
+    ['enable_sasl true', 'enable_sasl, which Odradek does not have'],
+    ['auto_create_topics_enabled', 'a property and a value'],
+  ])('rpk cluster config set refuses %s', async (words, message) => {
+    await expect(set(words)).rejects.toThrow(message);
+  });
+});

@@ -176,6 +176,8 @@ it("rpk and wget in the host's network set up Redpanda, whose registry a client 
   const image = 'redpandadata/redpanda';
   const script = `rpk cluster config set auto_create_topics_enabled true -X admin.hosts=kafka:9644
     rpk topic create t -p 2 --brokers localhost:${port}
+    export RPK_BROKERS=localhost:${port}; rpk topic alter-config t -s retention.ms=60000 --no-confirm
+    rpk topic describe t -c | grep -E '^retention.ms +60000'; rpk topic list | grep NAME
     echo '"string"' > t.avsc; rpk registry schema create t-value --schema t.avsc -X brokers=kafka:9092
     wget -qO- localhost:${registryPort}/subjects | grep t-value`;
   const directory = project({
@@ -194,6 +196,18 @@ it("rpk and wget in the host's network set up Redpanda, whose registry a client 
   expect(output).toContain('t-value');
   expect(output).not.toContain('port mapping');
   await program.stop();
+});
+
+it('a set-up script that changes a cluster property is told the setting, and not to use Docker', async () => {
+  const image = 'redpandadata/redpanda';
+  const script = 'rpk cluster config set auto_create_topics_enabled false -X admin.hosts=kafka';
+  const directory = project({
+    kafka: { image, ports: [`${port}:9092`], command: 'start' },
+    init: { image, depends_on: ['kafka'], entrypoint: ['sh', '-ec', script] },
+  });
+  const { output } = await resultOf(odradek(directory, 'start', '--compose'));
+  expect(output).toContain('--override auto.create.topics.enable=false');
+  expect(output).not.toContain('compose up');
 });
 
 it("a stack that was detached from a subfolder is stopped from its file's folder", async () => {

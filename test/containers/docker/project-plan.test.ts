@@ -121,6 +121,12 @@ it.each([
   ['zookeeper-shell', 'cd /scripts && . ./inner.sh'],
   ['curl --retry', 'curl --retry 3 http://kafka:8081'],
   ['rpk acl create', 'rpk acl create --brokers kafka:9092'],
+  ['rpk topic alter-config --append', 'rpk topic alter-config a --append cleanup.policy=compact'],
+  ['rpk topic delete -r', 'O="-X brokers=kafka:9092 -r"; rpk topic delete $$O "a.*"'],
+  ['rpk topic consume --rack', 'rpk topic consume a --rack r'],
+  ['rpk topic consume --offset 1:5', 'rpk topic consume a -o 1:5'],
+  ['rpk topic produce --format %v{hex}', 'rpk topic produce a -f %v{hex}'],
+  ['rpk cluster config set enable_sasl', 'rpk cluster config set enable_sasl true'],
   ['$UNKNOWN', '$$UNKNOWN --list'],
 ])('keeps the image of a set-up container that runs %s', (program, script) => {
   const files = {
@@ -142,8 +148,34 @@ it.each([
   `until nc -z kafka 9092; do sleep 1; done; ${CREATE} | grep -v x`,
   'T=/opt/bitnami/kafka/bin/kafka-topics.sh; create() { "$$T" --create --topic "$$1"; }; create a',
   'cub kafka-ready -b kafka:9092 1 20 && curl -sX POST -H "a: b" -d @/a.json http://kafka:8081',
+  'rpk topic alter-config a b -s k=v -d k --no-confirm; rpk topic describe a -pc',
+  'O="--topic-config a=b -p 1"; rpk topic create a $$O --config c=d; rpk topic list --json',
+  `rpk topic consume a -o $$1 -f '%k - %v' -n1; rpk topic produce a -k -x`,
+  'rpk cluster config set auto_create_topics_enabled false --api-urls kafka:9644',
 ])('replaces the set-up container %s', (script) => {
   expect(plan({ ...STACK, init: setUp(script) }).outcomes['init']).toBe('set-up script');
+});
+
+it.each([
+  ['rpk topic create a --dry', 'broker'],
+  [
+    'rpk cluster config set auto_create_topics_enabled true',
+    "kept: it runs rpk cluster config, which Odradek's image cannot run",
+  ],
+])('a broker that runs %s has the image that earlier releases gave it', (line, outcome) => {
+  const kafka = {
+    image: 'redpandadata/redpanda',
+    entrypoint: ['sh', '-c', `rpk redpanda start & ${line}; wait`],
+    healthcheck: { test: 'rpk topic create b --dry' },
+  };
+  expect(plan({ kafka }).outcomes['kafka']).toBe(outcome);
+});
+
+it("replaces a broker's health check that has an option which the image's rpk lacks", () => {
+  const kafka = { image: 'redpandadata/redpanda', healthcheck: { test: 'rpk topic list -d' } };
+  expect(plan({ kafka }).outcomes['kafka']).toBe(
+    'broker, with its own health check in place of rpk topic list -d',
+  );
 });
 
 it('gives the brokers to the tools and the registry that would find them in ZooKeeper', () => {

@@ -1,0 +1,47 @@
+/** Finds out, without running an `rpk` command, whether it has an option or a value that Odradek lacks. */
+import { Command } from 'commander';
+import { UserError } from '../../base/user-error.ts';
+import { isKnownProperty } from '../../containers/shell/cluster-property.ts';
+import type { RpkArguments, RpkOption } from '../../containers/shell/tool-syntax.ts';
+import { addGroups } from '../groups/group-commands.ts';
+import { addConsume, addProduce } from '../records/record-commands.ts';
+import { addTopics } from '../topics/topic-commands.ts';
+import { ownArguments } from './own-options.ts';
+import { RPK_COMMANDS } from './rpk-syntax.ts';
+import { isOwnFormat, kcatFormat, parseOffsets } from './rpk-values.ts';
+
+/** A word with an unknown variable counts as supported. */
+export function findMissingRpkOption(args: RpkArguments): string | undefined {
+  const { command, foreign, items, operands } = args;
+  const unknown = foreign.find((it) => !it.includes('$') && !ownFlags(command).includes(it));
+  if (unknown !== undefined) return unknown;
+  if (command === 'cluster config set') {
+    const [property = ''] = operands.join('=').split('=');
+    return property.includes('$') || isKnownProperty(property) ? undefined : property;
+  }
+  const refused = items.filter((it) => typeof it !== 'string').find((it) => isRefused(args, it));
+  return refused && `${refused.name} ${refused.value}`;
+}
+
+/** Returns the options of the equivalent `odradek` command, which `rpk` accepts too. */
+function ownFlags(command: string): (string | undefined)[] {
+  let found: Command | undefined = new Command();
+  for (const add of [addTopics, addGroups, addProduce, addConsume]) add(found);
+  for (const name of RPK_COMMANDS.get(command)?.own ?? [])
+    found = found?.commands.find((it) => it.name() === name);
+  return ['-h', '--help', ...(found?.options.flatMap((it) => [it.short, it.long]) ?? [])];
+}
+
+function isRefused(args: RpkArguments, option: RpkOption): boolean {
+  const { name, value } = option;
+  if (value === undefined || value.includes('$')) return false;
+  try {
+    if (args.command !== 'topic consume') ownArguments({ ...args, items: [option] });
+    else if (name === '--offset') parseOffsets(value);
+    else if (name === '--format' && !isOwnFormat(value)) kcatFormat(value);
+    return false;
+  } catch (error) {
+    if (error instanceof UserError) return true;
+    throw error;
+  }
+}
