@@ -104,6 +104,18 @@ export class JavaPlugins {
     return this.pluginByClass.get(className) ?? null;
   }
 
+  /** Like `find`, for a class that is also built in. It starts no JVM without Java files, and only warns of a failure. */
+  async findInstalled(className: string): Promise<AnyPlugin | null> {
+    const candidates = await Promise.all((await this.locations()).map(mayHoldClasses));
+    if (!candidates.includes(true)) return null;
+    return this.find(className).catch((error: unknown) => {
+      this.warnOnce(
+        `the built-in ${className} is used, because Java cannot load it: ${messageOf(error)}`,
+      );
+      return null;
+    });
+  }
+
   /** Returns the names of all plug-in classes in `plugin.path`. */
   classNames(): Promise<string[]> {
     return this.scans.run(async () => {

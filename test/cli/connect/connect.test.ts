@@ -117,6 +117,20 @@ describe('odradek connect', () => {
     await find(worker, /(\[source\] errors.tolerence is not a known setting)/);
   });
 
+  it("checks the delegate of Debezium's BinaryDataConverter and its settings", async () => {
+    const delegate = 'value.converter.delegate.converter.type';
+    const binary = `${SOURCE}value.converter=io.debezium.converters.BinaryDataConverter\n${delegate}=`;
+    write({
+      'a.properties': `${binary}JsonConverter\n${delegate}.schemas.enable=false\n`,
+      'b.properties': `${binary.replace('=source', '=b')}JsonConvertor\n`,
+      'c.properties': `${binary.replace('=source', '=c')}io.confluent.connect.avro.AvroConverter\n`,
+    });
+    const [, output] = await outputOf(run('connect check a.properties b.properties c.properties'));
+    expect(output).toMatch(/^a.properties: connector source is valid\nb.properties/);
+    expect(output).toMatch(/delegate.converter.type: .*Did you mean JsonConverter/);
+    expect(output).toContain(`${delegate}.schema.registry.url: Missing`);
+  });
+
   it('explains an incomplete class name, a plug-in that is not loaded, and a missing package', async () => {
     write({
       'a.properties': `${SOURCE}transforms=m,u\ntransforms.m.type=MaskField\ntransforms.u.type=com.example.Upper\n`,

@@ -52,3 +52,12 @@ it.each(['sink.jar', 'Sink.class'])(
     expect(prepareHost).toHaveBeenCalledOnce();
   },
 );
+
+it('a class that yields to an installed one needs no JVM without Java files, and survives a failed one', async () => {
+  expect(await withStalledDownload('index.js').plugins.findInstalled('a.B')).toBeNull();
+  expect(prepareHost).not.toHaveBeenCalled();
+  const { plugins, warnings } = withStalledDownload('sink.jar');
+  vi.mocked(prepareHost).mockRejectedValue(new Error('no Java'));
+  expect(await plugins.findInstalled('a.B')).toBeNull();
+  expect(warnings()).toMatch(/the built-in a.B is used.*no Java/);
+});

@@ -1,5 +1,6 @@
-/** Debezium's sources, and its transforms. */
+/** Debezium's sources, transforms and converter. */
 import type { Plugin } from '../../data/plugin.ts';
+import { binaryDataConverter } from './binary-data-converter.ts';
 import { mariadbSource, mysqlSource } from './mysql/mysql-plugin.ts';
 import { postgresSource } from './postgres/postgres-plugin.ts';
 import { eventRouter } from './transforms/event-router.ts';
@@ -17,5 +18,6 @@ const plugins: readonly Plugin[] = [
   unwrapFromEnvelope,
   eventRouter,
   logicalTableRouter,
+  binaryDataConverter,
 ];
 export default plugins;

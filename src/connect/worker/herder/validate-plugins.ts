@@ -5,8 +5,9 @@ import type { ConfigReport } from '../../core/config-report.ts';
 import { inGroup, type Settings } from '../../core/framework-config.ts';
 import { checkPluginVersion } from '../../core/plugin-version.ts';
 import { invalidValue, type Setting, setting, withPrefix } from '../../data/config.ts';
+import { delegationOf, JAVA_DELEGATE } from '../../data/converters/delegation.ts';
 import { ConnectConfigError } from '../../data/errors.ts';
-import type { AnyPlugin, CheckedSetting } from '../../data/hosted-plugin.ts';
+import type { AnyPlugin, CheckedSetting, HostedStagePlugin } from '../../data/hosted-plugin.ts';
 import {
   type ConnectorPlugin,
   type ConverterPlugin,
@@ -154,26 +155,36 @@ export async function validateConverters(
       );
     } else if (Object.hasOwn(report.raw, name)) {
       // As in Apache Kafka, a connector's converter settings count only if it also names the converter.
-      const raw = { ...withPrefix(report.raw, `${name}.`), 'converter.type': role };
-      if ('javaHost' in plugin) {
-        await addHosted(
-          report,
-          plugin.config.settings,
-          plugin.javaHost.validate(raw),
-          `${name}.`,
-          name,
-        );
-        continue;
-      }
-      const isSupported = report.addOthers(plugin.config, `${name}.`);
-      try {
-        if (report.add(plugin.config.settings, `${name}.`, raw) && isSupported)
-          createConverter(plugin, raw, role);
-      } catch (error) {
-        addFailure(report, error, `${name}.`, name);
-      }
+      await validateConverter(report, plugins, plugin, name, role);
     }
   }
+}
+
+/** Validates the settings of the converter whose class the setting `name` names, and those of its delegate. */
+async function validateConverter(
+  report: ConfigReport,
+  plugins: PluginCatalog,
+  plugin: ConverterPlugin | HostedStagePlugin<'converter'>,
+  name: string,
+  role: ConverterRole,
+): Promise<void> {
+  const prefix = `${name}.`;
+  const raw = { ...withPrefix(report.raw, prefix), 'converter.type': role };
+  if ('javaHost' in plugin)
+    return addHosted(report, plugin.config.settings, plugin.javaHost.validate(raw), prefix, name);
+  const isSupported = report.addOthers(plugin.config, prefix);
+  try {
+    if (report.add(plugin.config.settings, prefix, raw) && isSupported)
+      createConverter(plugin, raw, role);
+  } catch (error) {
+    addFailure(report, error, prefix, name);
+  }
+  const key = delegationOf(plugin, role)?.key;
+  if (key === undefined) return;
+  const delegate = await findOrReport(report, prefix + key, (it) => plugins.find('converter', it));
+  if (delegate === null) return;
+  if ('javaHost' in delegate) report.addError(prefix + key, JAVA_DELEGATE);
+  else await validateConverter(report, plugins, delegate, prefix + key, role);
 }
 
 export function hasRole(

@@ -7,6 +7,9 @@ export type PluginModule = {
   load(): Promise<{ readonly default: readonly Plugin[] }>;
 };
 
+/** The built-in classes that yield to an installed Java class, which earlier releases needed for them. */
+export const JAVA_FIRST: readonly string[] = ['io.debezium.converters.BinaryDataConverter'];
+
 export const BUILT_IN_MODULES: readonly PluginModule[] = [
   {
     classNames: ['io.confluent.kafka.connect.datagen.DatagenConnector'],
@@ -65,6 +68,7 @@ export const BUILT_IN_MODULES: readonly PluginModule[] = [
       'io.debezium.transforms.UnwrapFromEnvelope',
       'io.debezium.transforms.outbox.EventRouter',
       'io.debezium.transforms.ByLogicalTableRouter',
+      'io.debezium.converters.BinaryDataConverter',
     ],
     load: () => import('../../connectors/debezium/index.ts'),
   },

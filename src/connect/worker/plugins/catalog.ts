@@ -15,7 +15,7 @@ import type {
   TransformPlugin,
 } from '../../data/plugin.ts';
 import type { JavaPlugins } from '../../java/java-plugins.ts';
-import { BUILT_IN_MODULES, type PluginModule } from './built-in.ts';
+import { BUILT_IN_MODULES, JAVA_FIRST, type PluginModule } from './built-in.ts';
 
 type PluginByKind = {
   readonly connector: ConnectorPlugin;
@@ -43,10 +43,12 @@ const KIND_SUFFIX = /(?<=.)(?:Connector|(?:Header)?Converter|Transformation|Pred
 export class PluginCatalog {
   private readonly moduleByClass: Map<string, PluginModule> = new Map();
   private readonly java: JavaPlugins | null;
+  private readonly javaFirst: readonly string[];
 
   /** A plug-in in `custom` replaces a built-in one with the same class name. */
   constructor(custom: readonly Plugin[] = [], java: JavaPlugins | null = null) {
     this.java = java;
+    this.javaFirst = JAVA_FIRST.filter((name) => !custom.some((it) => it.className === name));
     for (const module of [moduleOf(BUILT_IN_DATA_PLUGINS), ...BUILT_IN_MODULES, moduleOf(custom)]) {
       for (const className of module.classNames) this.moduleByClass.set(className, module);
     }
@@ -95,7 +97,11 @@ export class PluginCatalog {
     const own = await Promise.all([...this.moduleByClass.keys()].map((it) => this.loadOwn(it)));
     const byClass = new Map<string, AnyPlugin>(own.map((it) => [it.className, it]));
     for (const it of this.java?.loaded ?? [])
-      if (!byClass.has(it.className) || this.java!.isPreferred(it.className))
+      if (
+        !byClass.has(it.className) ||
+        this.java!.isPreferred(it.className) ||
+        this.javaFirst.includes(it.className)
+      )
         byClass.set(it.className, it);
     return [...byClass.keys()].sort().map((it) => byClass.get(it)!);
   }
@@ -167,7 +173,10 @@ export class PluginCatalog {
           `${className} matches odradek.java.prefer, but is not in plugin.path, so the built-in class is used`,
         );
     }
-    return isOwn ? this.loadOwn(className) : null;
+    const installed = this.javaFirst.includes(className)
+      ? await java?.findInstalled(className)
+      : null;
+    return installed ?? (isOwn ? this.loadOwn(className) : null);
   }
 
   private async loadOwn(className: string): Promise<Plugin> {

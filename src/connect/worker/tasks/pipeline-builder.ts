@@ -1,11 +1,13 @@
 /** Creates the converters, transforms and predicates of a task from its connector's config. */
 import { warnOfOtherVersion } from '../../core/plugin-version.ts';
 import type { RawConfig } from '../../data/config.ts';
+import { delegationOf, JAVA_DELEGATE } from '../../data/converters/delegation.ts';
 import { ConnectConfigError } from '../../data/errors.ts';
 import type { BatchStage, HostedStagePlugin } from '../../data/hosted-plugin.ts';
 import {
   type ConnectorPlugin,
   type Converter,
+  type ConverterPlugin,
   type ConverterRole,
   createConverter,
   type Predicate,
@@ -79,7 +81,7 @@ export class PipelineBuilder {
     const converter: Converter | BatchStage =
       'javaHost' in plugin
         ? await this.openHosted(plugin, { ...settings, ...type }, name, role)
-        : createConverter(plugin, settings, role, this.warn);
+        : await this.openOwnConverter(plugin, config, name, role);
     return { name: `${role.toUpperCase()}_CONVERTER`, className: plugin.className, converter };
   }
 
@@ -93,6 +95,23 @@ export class PipelineBuilder {
     if (this.warn !== undefined) warnOfOtherVersion(plugin, choice?.version, this.warn);
     return plugin;
   };
+
+  /** `name` is the setting that names the converter's class. */
+  private async openOwnConverter(
+    plugin: ConverterPlugin,
+    config: Properties,
+    name: string,
+    role: ConverterRole,
+  ): Promise<Converter> {
+    const delegation = delegationOf(plugin, role);
+    const delegateName = `${name}.${delegation?.key}`;
+    const className = config.get(delegateName);
+    if (delegation === undefined || className === undefined)
+      return createConverter(plugin, settingsOf(config, name), role, this.warn);
+    const delegate = await this.find('converter', className);
+    if ('javaHost' in delegate) throw new ConnectConfigError(JAVA_DELEGATE, delegateName);
+    return delegation.wrap(await this.openOwnConverter(delegate, config, delegateName, role));
+  }
 
   private async openTransform(
     config: Properties,
