@@ -11,11 +11,13 @@ import { ColumnTypeInference } from './column-type-inference.ts';
 import { CsvColumn } from './csv-column.ts';
 import { type CsvFile, openCsvFile, type Row, readRows, sampleRows } from './csv-file.ts';
 import { checkWidth, columnNames, findHeader } from './csv-header.ts';
+import { keyFieldsOf, recordKeyOf } from './key-columns.ts';
 import { fieldsOfColumns, type SchemaTypes } from './schema-columns.ts';
 import { declaredTypeOf, formatsOf } from './schema-formats.ts';
 
 export type CsvOptions = {
-  readonly keyColumn?: string | undefined;
+  /** The column that holds the key or, if its schema is a record, the columns that fill its fields. */
+  readonly keyColumn?: readonly string[] | undefined;
   /** The columns whose cells stay text. `*` selects all. */
   readonly textColumn?: readonly string[] | undefined;
   /** The columns that are left out of the values. */
@@ -51,14 +53,14 @@ export type CsvTable = TableSize & {
   records(): AsyncGenerator<CsvRecord>;
 };
 
-/** What is learned about the column with the index `at`. The key column has a second survey if the key has a schema. */
+/** What is learned about the column with the index `at`. A key column has a second survey if the key has a schema. */
 type Survey = { readonly at: number; readonly inference: ColumnTypeInference };
 
 type Sheet = { readonly file: CsvFile; readonly header: Row; readonly names: readonly string[] };
 
 type Columns = {
   readonly columns: readonly CsvColumn[];
-  readonly key: CsvColumn | null;
+  keyOf(row: Row): string | null;
   readonly description: string;
   readonly warnings: readonly string[];
   readonly size: TableSize;
@@ -83,7 +85,7 @@ export async function openCsvTable(
   const header =
     options.headerLine === undefined ? findHeader(sample) : await rowAt(file, options.headerLine);
   const sheet = { file, header, names: columnNames(header) };
-  const { columns, key, description, warnings, size, hasAllKeys } = await readColumns(
+  const { columns, keyOf, description, warnings, size, hasAllKeys } = await readColumns(
     sheet,
     options,
     types,
@@ -103,8 +105,7 @@ export async function openCsvTable(
     for await (const row of readRows(file)) {
       if (!isData(row, header)) continue;
       const members = columns.map((column) => column.member(row)).filter((it) => it !== null);
-      const keyText = types?.keyType ? key?.json(row) : key?.text(row);
-      yield { line: row.line, key: keyText ?? null, json: `{${members.join()}}` };
+      yield { line: row.line, key: keyOf(row), json: `{${members.join()}}` };
     }
   }
   return { ...size, notes, hasAllKeys, records };
@@ -118,8 +119,8 @@ async function readColumns(
   onProgress: (fraction: number) => void,
 ): Promise<Columns> {
   const { file, header, names } = sheet;
-  const { keyColumn, nullValue } = options;
-  const keyAt = keyColumn === undefined ? null : indexOf(names, keyColumn, '--key-column');
+  const { nullValue } = options;
+  const key = await findKeyColumns(sheet, options, types?.keyType);
   const skipped = new Set(options.skipColumn?.map((it) => indexOf(names, it, '--skip-column')));
   const kept = names.map((name, at) => (skipped.has(at) ? null : name));
   const matches = types === null ? [] : fieldsOfColumns(kept, types.valueType);
@@ -127,34 +128,66 @@ async function readColumns(
     typeof matches[at] === 'object' ? matches[at] : null;
   const newSurvey = surveyFactory(names, options);
   const surveys = names.map((_, at) => newSurvey(at, fieldAt(at)?.type));
-  const keySurvey = keyAt !== null && types?.keyType ? newSurvey(keyAt, types.keyType) : null;
+  const keySurveys = key.ats.map((at, i) =>
+    types?.keyType ? newSurvey(at, key.fields?.[i]?.type ?? types.keyType) : surveys[at]!,
+  );
   const size = await survey(
     sheet,
-    [...surveys, ...(keySurvey ? [keySurvey] : [])],
+    [...new Set([...surveys, ...keySurveys])],
     nullValue,
     onProgress,
   );
   const likely = likelyOptions(file, surveys);
-  const open = ({ at, inference }: Survey): CsvColumn =>
-    new CsvColumn(at, inference.name, inference.decide(likely), fieldAt(at), nullValue);
+  const open = ({ at, inference }: Survey, field: FieldType | null): CsvColumn =>
+    new CsvColumn(at, inference.name, inference.decide(likely), field, nullValue);
   const used = surveys.filter(({ at, inference }) => {
     if (skipped.has(at) || (header.cells[at] === '' && inference.cellCount === 0)) return false;
     if (matches[at] !== 'unknown') return true;
-    if (at === keyAt) return false;
+    if (key.ats.includes(at)) return false;
     throw new UserError(
       `the schema has no field for column ${inference.name}: rename it, or leave it out with --skip-column`,
     );
   });
+  const columns = used.map((it) => open(it, fieldAt(it.at)));
+  const keys = keySurveys.map((it, i) => open(it, key.fields?.[i] ?? null));
   return {
-    columns: used.map(open),
-    key: keyAt === null ? null : open(keySurvey ?? surveys[keyAt]!),
+    columns,
+    keyOf(row) {
+      if (key.fields !== null) return recordKeyOf(keys, row);
+      return (types?.keyType ? keys[0]?.json(row) : keys[0]?.text(row)) ?? null;
+    },
     description: used
       .map(({ inference }) => inference.describe(inference.decide(likely)))
       .join(', '),
-    warnings: used.flatMap(({ inference }) => inference.warnings),
+    warnings: [...used.flatMap(({ inference }) => inference.warnings), ...key.warnings],
     size,
-    hasAllKeys: keyAt !== null && surveys[keyAt]!.inference.cellCount === size.rowCount,
+    hasAllKeys: keySurveys.some(({ inference }) => inference.cellCount === size.rowCount),
   };
+}
+
+/** Returns the indexes of the key's columns, and their fields unless one column holds the whole key. */
+async function findKeyColumns(
+  { file, header, names }: Sheet,
+  { keyColumn = [], nullValue }: CsvOptions,
+  type: ValueType | null | undefined,
+): Promise<{ ats: number[]; fields: FieldType[] | null; warnings: string[] }> {
+  const ats = [...new Set(keyColumn.map((it) => indexOf(names, it, '--key-column')))];
+  const last = ats.at(-1)!;
+  const firstCell = async (): Promise<string | undefined> => {
+    for await (const row of readRows(file)) {
+      const cell = row.cells[last];
+      if (isData(row, header) && cell && cell !== nullValue) return cell;
+    }
+    return undefined;
+  };
+  const fields = await keyFieldsOf(
+    ats.map((at) => names[at]!),
+    type,
+    firstCell,
+  );
+  if (fields !== null || ats.length < 2) return { ats, fields, warnings: [] };
+  const warning = `warning: the key is column ${names[last]} alone: several columns need a key schema that is a record`;
+  return { ats: [last], fields, warnings: [warning] };
 }
 
 /** Returns the options that describe how the file probably writes numbers and dates. */

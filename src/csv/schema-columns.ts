@@ -19,23 +19,30 @@ export function fieldsOfColumns(names: readonly (string | null)[], type: ValueTy
     );
   }
   if (type.kind !== 'record') return names.map(() => 'any');
-  const fields = type.fields();
-  const byName = new Map(fields.map((field) => [field.name, field]));
-  const unmatched = fields.filter(({ name }) => !names.includes(name));
-  const matches = names.map((name): ColumnField => {
-    if (name === null) return 'any';
-    const exact = byName.get(name);
-    if (exact !== undefined) return exact;
-    const alike = unmatched.filter((field) => folded(field.name) === folded(name));
-    if (alike.length !== 1) return type.isOpen ? 'any' : 'unknown';
-    return unmatched.splice(unmatched.indexOf(alike[0]!), 1)[0]!;
-  });
-  const missing = unmatched.find(({ isOptional }) => !isOptional);
-  if (missing === undefined) return matches;
+  const { matches, missing } = matchFields(names, type.fields());
+  if (missing === undefined)
+    return matches.map((it, at) => it ?? (names[at] === null || type.isOpen ? 'any' : 'unknown'));
   throw new UserError(
     `no column has the field ${missing.name}, which the schema requires: ` +
       `the columns are ${names.filter((it) => it !== null).join(', ')}`,
   );
+}
+
+/** Returns the field of each name, if it has one, and the first required field that has no column. */
+export function matchFields(
+  names: readonly (string | null)[],
+  fields: readonly FieldType[],
+): { matches: (FieldType | undefined)[]; missing: FieldType | undefined } {
+  const byName = new Map(fields.map((field) => [field.name, field]));
+  const unmatched = fields.filter(({ name }) => !names.includes(name));
+  const matches = names.map((name) => {
+    if (name === null) return undefined;
+    const exact = byName.get(name);
+    if (exact !== undefined) return exact;
+    const alike = unmatched.filter((field) => folded(field.name) === folded(name));
+    return alike.length === 1 ? unmatched.splice(unmatched.indexOf(alike[0]!), 1)[0] : undefined;
+  });
+  return { matches, missing: unmatched.find(({ isOptional }) => !isOptional) };
 }
 
 function folded(name: string): string {

@@ -182,7 +182,7 @@ function dateCell(cell: string, convertDate: Convert): string | undefined {
 }
 
 /** Recognises Protobuf's `google.type.Date`, and any record of the same shape. */
-function isDateRecord(type: ValueType): boolean {
+export function isDateRecord(type: ValueType): boolean {
   if (type.kind !== 'record') return false;
   const fields = type.fields().map((field) => `${field.type.kind} ${field.name}`);
   return fields.join() === 'integer year,integer month,integer day';

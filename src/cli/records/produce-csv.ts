@@ -132,7 +132,7 @@ class CsvImport {
 
   private recordOf({ key, json }: CsvRecord): ProducerRecord {
     const keyBytes = key === null ? null : Buffer.from(key);
-    const hasKeyColumn = this.options.keyColumn !== undefined;
+    const hasKeyColumn = (this.options.keyColumn?.length ?? 0) > 0;
     return this.target.recordOf(hasKeyColumn ? keyBytes : undefined, Buffer.from(json));
   }
 }

@@ -234,7 +234,7 @@ function checkCsvOptions(options: ProduceOptions): void {
   const conflict =
     options.encoding === 'utf8' ? given('jsonInput', 'keySeparator', 'view') : 'encoding';
   if (conflict !== undefined) throw new UserError(`--csv cannot be combined with --${conflict}`);
-  if (options.key !== undefined && options.keyColumn !== undefined) {
+  if (options.key !== undefined && given('keyColumn') !== undefined) {
     throw new UserError('specify either --key or --key-column, not both');
   }
 }

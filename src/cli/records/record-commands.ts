@@ -37,7 +37,12 @@ function csvOptions(command: Command): Command {
       '--csv',
       'read CSV from the named files or standard input, and produce each row as a JSON object',
     )
-    .option('--key-column <name>', 'with --csv: the column that supplies the key')
+    .option(
+      '--key-column <name>',
+      'with --csv: the column that supplies the key; repeat it for the fields of a key schema',
+      collect,
+      [],
+    )
     .option(
       '--text-column <name>',
       "with --csv: keep this column as text, or '*' for all; may be repeated",

@@ -135,6 +135,67 @@ it('matches columns with fields, applies defaults, and encodes the key with its 
   await expect(produce(schema, 'n\n3\n')).rejects.toThrow('no column has the field unit_price');
 });
 
+const SHELF_ID = { name: 'shelf_id', type: 'int' };
+const ROOM = { name: 'room', type: 'string' };
+
+/** Produces a file whose values have the field `room`, and returns the keys. */
+async function keysOf(key: TestSchema | null, csv: string, ...columns: string[]) {
+  if (key !== null) await register(`t${topicCount + 1}-key`, key);
+  const topic = await produce(avro(ROOM), csv, ...columns.flatMap((it) => ['--key-column', it]));
+  return (await consume(topic, '-k')).split('\n').map((it) => it.split('\t')[0]);
+}
+
+it.each<[string, TestSchema, string, string[], string[]]>([
+  ['its field', avro(SHELF_ID), 'Shelf ID,room\n4,east', ['shelf id'], ['{"shelf_id":4}']],
+  ['its only field', avro(SHELF_ID), 'id,room\n,west\n4,east', ['id'], ['', '{"shelf_id":4}']],
+  [
+    'the whole key from JSON',
+    avro(SHELF_ID),
+    'shelf_id,room\n,west\n"{""shelf_id"":4}",east',
+    ['shelf_id'],
+    ['', '{"shelf_id":4}'],
+  ],
+  [
+    'several fields',
+    avro(SHELF_ID, ROOM, { name: 'floor', type: 'int', default: 0 }),
+    'shelf_id,room\n4,east',
+    ['room', 'shelf_id'],
+    ['{"shelf_id":4,"room":"east","floor":0}'],
+  ],
+  [
+    'a field of a Protobuf message',
+    { type: 'PROTOBUF', schema: 'syntax = "proto3"; message K { string id = 1; }' },
+    'id,room\n{007},east',
+    ['id'],
+    ['{"id":"{007}"}'],
+  ],
+])(
+  'with a key schema that is a record, --key-column fills %s',
+  async (_, key, csv, columns, keys) => {
+    expect((await keysOf(key, csv, ...columns)).map((it) => it!.replace(/^null$/, ''))).toEqual(
+      keys,
+    );
+  },
+);
+
+it.each([
+  ['shelf_id,room\n4,east', ['shelf_id'], 'the key schema is a record that also requires room'],
+  ['id,room\n4,east', ['id', 'room'], 'has no field for --key-column id: its fields are shelf_id'],
+  ['shelf_id,room\n,east', ['shelf_id', 'room'], 'line 2: column shelf_id is empty'],
+  ['shelf_id,room\nx,east', ['shelf_id', 'room'], '"x" in column shelf_id is not a valid integer'],
+])('%j with the key columns %j does not fit a record', async (csv, columns, message) => {
+  await expect(keysOf(avro(SHELF_ID, ROOM), csv, ...columns)).rejects.toThrow(message);
+});
+
+it('warns that only the last --key-column counts if the key is no record', async () => {
+  const path = join(directory, 'plain.csv');
+  writeFileSync(path, 'a,b\n1,2\n');
+  const words = ['--csv', path, '--key-column', 'a', '--key-column', 'b'];
+  const { stderr } = await runCommand(['produce', 'plain', ...words, '-b', kafka.bootstrapServers]);
+  expect(stderr).toContain('warning: the key is column b alone');
+  expect(await odradek('consume', 'plain', '-x', '-f', '%k')).toBe('2');
+});
+
 it('reads cells as the types of Protobuf and of JSON Schema', async () => {
   const csv = 'id;zip;total;at;note\n18446744073709551615;10115;2,50;31.01.2026 13:05 UTC;\n';
   const proto = `syntax = "proto3"; import "google/protobuf/timestamp.proto";

@@ -1,0 +1,45 @@
+/** Decides how the columns of `--key-column` make up the key of a row. */
+import { UserError } from '../base/user-error.ts';
+import type { FieldType, ValueType } from '../schema/core/data/value-type.ts';
+import type { CsvColumn } from './csv-column.ts';
+import type { Row } from './csv-file.ts';
+import { matchFields } from './schema-columns.ts';
+import { isDateRecord } from './schema-formats.ts';
+
+const JSON_OBJECT = /^\{\s*["}]/;
+
+/**
+ * Returns the field of the key that each column fills, or null if one column holds the whole key.
+ *
+ * @param firstCell Returns the first value in the last of the columns.
+ */
+export async function keyFieldsOf(
+  names: readonly string[],
+  type: ValueType | null | undefined,
+  firstCell: () => Promise<string | undefined>,
+): Promise<FieldType[] | null> {
+  if (type?.kind !== 'record' || names.length === 0) return null;
+  const fields = type.fields();
+  if (names.length === 1) {
+    if (isDateRecord(type) || JSON_OBJECT.test((await firstCell()) ?? '{}')) return null;
+    if (fields.length === 1) return [fields[0]!];
+  }
+  const { matches, missing } = matchFields(names, fields);
+  const unknown = names.find((_, at) => matches[at] === undefined);
+  if (unknown !== undefined) {
+    throw new UserError(
+      `the key schema is a record that has no field for --key-column ${unknown}: ` +
+        `its fields are ${fields.map(({ name }) => name).join(', ')}`,
+    );
+  }
+  if (missing === undefined) return matches as FieldType[];
+  throw new UserError(
+    `the key schema is a record that also requires ${missing.name}: repeat --key-column for each field`,
+  );
+}
+
+/** Returns the JSON object of a row's key, or null if all its cells are empty. */
+export function recordKeyOf(columns: readonly CsvColumn[], row: Row): string | null {
+  if (columns.every((it) => it.json(row) === null)) return null;
+  return `{${columns.flatMap((it) => it.member(row) ?? []).join()}}`;
+}
