@@ -111,6 +111,48 @@ describe('unions', () => {
     expect(codec.decode(codec.encode(`{"a":${given}}`, NATURAL))).toBe(`{"a":${encoded}}`);
   });
 
+  const lent = record('Lent', { name: 'days', type: 'int' });
+  const events = open([
+    lent,
+    record('Fined', { name: 'cents', type: 'int' }, { name: 'note', type: 'string', default: '' }),
+    record('Named', { name: 'days', type: 'string' }),
+    record('Held', { name: 'by', type: ['null', 'Lent', 'Fined'] }),
+    'string',
+  ]);
+
+  // The bytes are those of fastavro 1.16.0.
+  it.each([
+    ['{"cents":70}', '028c0100'],
+    ['{"cents":1,"note":"n"}', '0202026e'],
+    ['{"days":3}', '0006'],
+    ['{"days":"x"}', '040278'],
+    ['{"by":{"cents":2}}', '06040400'],
+  ])('%s takes the only record of a union that it fits', (given, hex) => {
+    expect(Buffer.from(events.encode(given, NATURAL)).toString('hex')).toBe(hex);
+  });
+
+  it('an object that fits no record of a union takes its map', () => {
+    const bytes = open([lent, { type: 'map', values: 'string' }]).encode('{"a":"b"}', NATURAL);
+    expect(Buffer.from(bytes).toString('hex')).toBe('02020261026200');
+  });
+
+  it('an object that fits no record of a union, or two, is refused with the cause', () => {
+    expect(() => events.encode('{"cents":"x"}', NATURAL)).toThrow(/cents: expected/);
+    expect(() => events.encode('{"weeks":1}', NATURAL)).toThrow(/expected .*"Fined"/);
+    const twins = open([lent, { ...lent, name: 'Kept' }, record('Other')]);
+    expect(() => twins.encode('{"days":1}', NATURAL)).toThrow(
+      /fits several branches: write \{"Lent": …\} or \{"Kept": …\}$/,
+    );
+  });
+
+  it('nested unions of records with the same field names are not tried in all combinations', () => {
+    const next = (...types: unknown[]) => ({ name: 'next', type: ['null', ...types] });
+    const b = record('B', next('A', 'B'), { name: 'v', type: 'string' });
+    const codec = open(record('A', next('A', b), { name: 'v', type: 'int' }));
+    const text = `${'{"next":'.repeat(60)}null${',"v":1}'.repeat(60)}`;
+    expect(codec.decode(codec.encode(text, NATURAL)).match(/"A"/g)).toHaveLength(59);
+  });
+
   it('does not guess between two branches that fit', () => {
     expect(() => withField(['float', 'long']).encode('{"a":16777217}', NATURAL)).toThrow(
       'a: the value fits several branches: write {"float": …} or {"long": …}',

@@ -53,8 +53,12 @@ export function encodedDefault(field: AvroField): Json {
   return new Conversion(NATURAL).default(field.type, field.default, field.name);
 }
 
+class AmbiguousValueError extends InvalidRecordError {}
+
 class Conversion {
   private readonly view: NaturalView;
+  /** The results of `fitsWholly`, without which nested unions would take exponential time. */
+  private trials: Map<unknown, Map<AvroType, boolean>> | undefined;
   private defaultValues = 0;
   /** The nesting depth of the current value within a field default; 0 while the value comes from the user's input. */
   private defaultDepth = 0;
@@ -66,7 +70,7 @@ class Conversion {
   value(type: AvroType, value: unknown, path: string): Json {
     const defined = definitionOf(type);
     const node = inputNode(value, path);
-    if (defined.kind === 'union') return this.union(defined, node, path);
+    if (defined.kind === 'union') return this.union(defined, value, node, path);
     if (Array.isArray(node)) {
       if (defined.kind !== 'array') throw kindMismatch(defined, node, path);
       return Array.from(node, (item, at) => this.member(defined.items, item, `${path}[${at}]`));
@@ -158,14 +162,19 @@ class Conversion {
     return members;
   }
 
-  private union(union: AvroUnion, node: InputNode, path: string): Json {
+  private union(union: AvroUnion, given: unknown, node: InputNode, path: string): Json {
     if (node === null) return node;
-    const [branch, value] = this.selectBranch(union, node, path);
+    const [branch, value] = this.selectBranch(union, given, node, path);
     return new Map([[branchName(branch), this.member(branch, value, path)]]);
   }
 
   /** Returns the branch of a value that is not null, and the value without an object that names the branch. */
-  private selectBranch(union: AvroUnion, node: InputNode, path: string): [AvroType, unknown] {
+  private selectBranch(
+    union: AvroUnion,
+    given: unknown,
+    node: InputNode,
+    path: string,
+  ): [AvroType, unknown] {
     const { branches } = union;
     if (this.defaultDepth > 0) {
       const first = branches.find((it) => isValidDefault(it, node as Json));
@@ -181,14 +190,41 @@ class Conversion {
       }
     }
     if (sole !== null) return [sole, node];
-    const fitting = bestBranches(
+    let fitting = bestBranches(
       branches.filter((it) => this.fits(definitionOf(it), node)),
       node,
     );
+    if (isInputObject(node)) {
+      // If one branch remains after a step, its conversion names the field that is wrong.
+      if (fitting.length > 1) fitting = fitting.filter((it) => hasFieldsOf(definitionOf(it), node));
+      if (fitting.length > 1) fitting = fitting.filter((it) => this.fitsWholly(it, given));
+    }
     if (fitting.length === 1) return [fitting[0]!, node];
     if (fitting.length === 0)
       throw unexpected(branchForms(branches), node, path, instantProblem(branches, node));
-    throw errorAt(path, `the value fits several branches: write ${branchForms(fitting)}`);
+    const { message } = errorAt(
+      path,
+      `the value fits several branches: write ${branchForms(fitting)}`,
+    );
+    throw new AmbiguousValueError(message);
+  }
+
+  /** Returns whether an object and all that it contains can belong to a branch. */
+  private fitsWholly(branch: AvroType, value: unknown): boolean {
+    this.trials ??= new Map();
+    const results = this.trials.get(value) ?? new Map<AvroType, boolean>();
+    this.trials.set(value, results);
+    if (!results.has(branch)) {
+      try {
+        encodeAvro(branch, this.value(branch, value, ''));
+        results.set(branch, true);
+      } catch (error) {
+        if (!(error instanceof InvalidRecordError)) throw error;
+        this.defaultDepth = 0;
+        results.set(branch, error instanceof AmbiguousValueError);
+      }
+    }
+    return results.get(branch)!;
   }
 
   /**
@@ -221,6 +257,16 @@ class Conversion {
       throw error;
     }
   }
+}
+
+/** Returns false if the type is a record that lacks a member of the object, or requires another field. */
+function hasFieldsOf(type: AvroDefinition, input: InputObject): boolean {
+  if (type.kind !== 'record') return true;
+  const names = new Set(type.fields.map(({ name }) => name));
+  return (
+    type.fields.every((it) => it.default !== undefined || input.has(it.name)) &&
+    [...input].every(([name, value]) => value === undefined || names.has(name))
+  );
 }
 
 /**
