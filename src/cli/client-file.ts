@@ -1,9 +1,14 @@
-/** Reads the file of `--command-config`: Java client properties, of which only the connection settings are used. */
+/** Reads the file of `--command-config`: the properties of a Java client or of librdkafka. Only connection settings are used. */
+import { statSync } from 'node:fs';
 import { nearestWord } from '../base/text/nearest-word.ts';
 import { unknownConfigText } from '../broker/core/config/config-effects.ts';
 import { readPropertiesFile } from '../platform/config/config-providers.ts';
 import { findConfigOrigin } from '../platform/config/config-sources.ts';
+import { readUserText } from '../platform/files/user-file.ts';
 import { configDefinitions } from '../protocol/config/config-definitions.ts';
+import { PEM_PROPERTIES } from '../protocol/config/librdkafka-properties.ts';
+import { jaasConfigText } from '../protocol/sasl/jaas.ts';
+import { SCRAM_MODULE } from '../protocol/sasl/login-modules.ts';
 import { printNote } from './output.ts';
 
 const CONNECTION = /^(security|sasl|ssl)\./;
@@ -27,6 +32,8 @@ const TYPO_DISTANCE_MAX = 2;
 export function readClientFile(path: string | undefined): Map<string, string> {
   if (path === undefined) return new Map();
   const properties = readPropertiesFile(path);
+  translateSasl(properties);
+  translatePemFiles(properties);
   const ofBrokers = [...configDefinitions('broker').keys()].filter((key) => CONNECTION.test(key));
   const known = [...CLIENT_ONLY_KEYS, ...ofBrokers];
   for (const key of properties.keys()) {
@@ -35,4 +42,39 @@ export function readClientFile(path: string | undefined): Map<string, string> {
     printNote(unknownConfigText(key, findConfigOrigin(key, { configFile: path }), known));
   }
   return properties;
+}
+
+/** Returns the `sasl.jaas.config` of a user. Any of Kafka's login modules works, because the mechanism is chosen separately. */
+export function passwordLogin(username: string, password: string): string {
+  const options = new Map(Object.entries({ username, password }));
+  return jaasConfigText({ name: SCRAM_MODULE, options });
+}
+
+/** Replaces librdkafka's SASL properties with Java's, unless the file has those too. */
+function translateSasl(properties: Map<string, string>): void {
+  const [mechanism, username, password] = ['mechanisms', 'username', 'password'].map((it) =>
+    properties.get(`sasl.${it}`),
+  );
+  if (mechanism !== undefined && !properties.has('sasl.mechanism')) {
+    properties.set('sasl.mechanism', mechanism).delete('sasl.mechanisms');
+  }
+  if (username !== undefined && password !== undefined && !properties.has('sasl.jaas.config')) {
+    properties.set('sasl.jaas.config', passwordLogin(username, password));
+    properties.delete('sasl.username');
+    properties.delete('sasl.password');
+  }
+}
+
+/** Replaces librdkafka's PEM files with Java's stores, unless the file configures those too. */
+function translatePemFiles(properties: Map<string, string>): void {
+  const given = [...properties.keys()];
+  for (const [name, key] of PEM_PROPERTIES) {
+    const path = properties.get(name)?.trim();
+    const store = key.split('.', 2).join('.');
+    if (!path || given.some((it) => it.startsWith(store))) continue;
+    // `probe` and a directory stand for the system's CAs, which are the default.
+    if (name === 'ssl.ca.location' && !statSync(path, { throwIfNoEntry: false })?.isFile())
+      continue;
+    properties.set(key, readUserText(path)).set(`${store}.type`, 'PEM').delete(name);
+  }
 }

@@ -5,9 +5,7 @@
 import type { ClientOptions } from '../client/client.ts';
 import { foreignClusterSecurity } from '../client/client-properties.ts';
 import { securityProtocolOf } from '../protocol/config/endpoints.ts';
-import { jaasConfigText } from '../protocol/sasl/jaas.ts';
-import { SCRAM_MODULE } from '../protocol/sasl/login-modules.ts';
-import { readClientFile } from './client-file.ts';
+import { passwordLogin, readClientFile } from './client-file.ts';
 import { DEFAULT_BOOTSTRAP_SERVERS, findProjectBroker } from './default-broker.ts';
 import { parseUser } from './user-argument.ts';
 
@@ -71,13 +69,7 @@ function securityProperties(
   if (protocol === 'PLAINTEXT' && !isEncrypted && !usesSasl) return undefined;
   if (user !== undefined) {
     const { name, password } = parseUser(user, environment);
-    const login = new Map([
-      ['username', name],
-      ['password', password],
-    ]);
-    // Any of Kafka's login modules works here, because the client detects the SASL mechanism.
-    const module = { name: SCRAM_MODULE, options: login };
-    properties.set('sasl.jaas.config', jaasConfigText(module));
+    properties.set('sasl.jaas.config', passwordLogin(name, password));
   }
   if (tlsCa !== undefined) {
     properties.delete('ssl.truststore.certificates');

@@ -4,6 +4,7 @@ import { decodeText } from '../../base/text/decode-text.ts';
 import { UserError } from '../../base/user-error.ts';
 import { readFile, unsupported } from '../../interpreter/process.ts';
 import { hostAndPortText } from '../../protocol/config/endpoints.ts';
+import { PEM_PROPERTIES } from '../../protocol/config/librdkafka-properties.ts';
 import { jaasConfigText } from '../../protocol/sasl/jaas.ts';
 import { PLAIN_MODULE, SCRAM_MODULE } from '../../protocol/sasl/login-modules.ts';
 import { parseServers } from '../image/server-list.ts';
@@ -41,11 +42,6 @@ const PLAIN_PROPERTY = new RegExp(
     'api.version.request=true|auto.offset.reset=(?:earliest|latest)|isolation.level=read_(?:un)?committed|' +
     'partitioner=(?:consistent|murmur2)_random)$',
 );
-const PEM_PROPERTIES: ReadonlyMap<string, string> = new Map([
-  ['ssl.ca.location', 'ssl.truststore.certificates'],
-  ['ssl.certificate.location', 'ssl.keystore.certificate.chain'],
-  ['ssl.key.location', 'ssl.keystore.key'],
-]);
 
 export async function kcat(args: readonly string[], process: Process): Promise<number> {
   const types = Object.fromEntries(

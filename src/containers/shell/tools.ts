@@ -16,6 +16,7 @@ import { startProcess } from '../../platform/process/child-process.ts';
 import { processWideOptions } from '../../platform/process/node-options.ts';
 import { sleep } from '../../platform/timers.ts';
 import { DEFAULT_PORT } from '../../protocol/config/endpoints.ts';
+import { PEM_PROPERTIES } from '../../protocol/config/librdkafka-properties.ts';
 import { isLoopback } from '../../services/client-listener.ts';
 import { NeedsDockerError } from '../errors.ts';
 import { splitReference } from '../image/images.ts';
@@ -227,6 +228,8 @@ function ownProperties(content: Buffer, { machine, environment }: Process): Buff
   // The tool would look for that file on the host.
   const key = [...properties.keys()].find((it) => SCHEMA_FILE.test(`${it}=`));
   if (key !== undefined) throw unsupported(`${key} in a properties file`);
+  // Kafka's tools ignore these properties, but ours would open the host's files.
+  for (const name of PEM_PROPERTIES.keys()) properties.delete(name);
   return Buffer.from(
     propertiesText(machine.confineClient(properties, environment.get('KAFKA_OPTS'))),
   );

@@ -75,6 +75,22 @@ describe('commands', () => {
     await expect(run(plain, [...LIST, '--command-config', file])).rejects.toThrow(file + message);
   });
 
+  it.each(['PLAIN', 'SCRAM-SHA-512'])(
+    "commands accept librdkafka's properties with %s",
+    async (name) => {
+      const file = join(directory, 'librdkafka.properties');
+      const lines = [
+        'security.protocol=sasl_ssl',
+        `sasl.mechanisms=${name}`,
+        'sasl.username=alice',
+        'sasl.password=alice-secret',
+        `ssl.ca.location=${encrypted.tls!.caFile.replaceAll('\\', '/')}`,
+      ];
+      writeFileSync(file, lines.join('\r\n'));
+      expect(await run(encrypted, [...LIST, '--command-config', file])).toBe('no topics\n');
+    },
+  );
+
   it('commands explain TLS and authentication failures', async () => {
     const trust = ['--tls-ca', encrypted.tls!.caFile];
     const why = 'it may require TLS (--tls-ca) or authentication (--user)';

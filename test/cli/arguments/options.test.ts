@@ -39,10 +39,38 @@ describe('the --command-config file', () => {
     expect(read({ bootstrapServer: 'd:4' }, {})).toBe('d:4');
   });
 
+  it("--command-config prefers Java's properties to librdkafka's, and reads the files of the latter", () => {
+    const [certificate, key] = ['certificate', 'key'].map((name) => {
+      writeFileSync(join(directory, name), `the ${name}`);
+      return join(directory, name).replaceAll('\\', '/');
+    });
+    const lines = [
+      'security.protocol=SASL_SSL',
+      'sasl.jaas.config=java',
+      'sasl.username=alice',
+      'sasl.password=secret',
+      'ssl.ca.location=probe',
+      `ssl.certificate.location=${certificate}`,
+      `ssl.key.location=${key}`,
+    ];
+    writeFileSync(commandConfig, lines.join('\n'));
+    const written = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+    const { properties } = clientOptions({ commandConfig }, {});
+    const ignored = written.mock.calls.map(([text]) => /config (\S+)/.exec(String(text))![1]);
+    written.mockRestore();
+    expect(ignored).toEqual(['sasl.username', 'sasl.password', 'ssl.ca.location']);
+    expect(Object.fromEntries(properties!)).toMatchObject({
+      'sasl.jaas.config': 'java',
+      'ssl.keystore.type': 'PEM',
+      'ssl.keystore.certificate.chain': 'the certificate',
+      'ssl.keystore.key': 'the key',
+    });
+  });
+
   it('--command-config warns about typos, but not about other client configs', () => {
     const lines = [
       'security.protocl=SSL',
-      'sasl.mechanisms=PLAIN',
+      'sasl.mechanisn=PLAIN',
       'securty.protocol=SSL',
       'sasl.username=alice',
       'ssl.truststore.type=PEM',
@@ -57,7 +85,7 @@ describe('the --command-config file', () => {
     const from = (line: number): string => `is ignored (from ${commandConfig}:${line})`;
     expect(notes).toEqual([
       `unknown config security.protocl ${from(1)}: did you mean security.protocol?\n`,
-      `unknown config sasl.mechanisms ${from(2)}: did you mean sasl.mechanism?\n`,
+      `unknown config sasl.mechanisn ${from(2)}: did you mean sasl.mechanism?\n`,
       `unknown config securty.protocol ${from(3)}: did you mean security.protocol?\n`,
       `unknown config sasl.username ${from(4)}\n`,
     ]);

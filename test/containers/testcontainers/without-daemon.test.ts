@@ -182,6 +182,16 @@ describe('exec', () => {
     },
   );
 
+  it("a tool does not read the host's file that a property of librdkafka names", async () => {
+    const config = `printf 'security.protocol=SSL\\nssl.ca.location=%s' '${hostFile}' > c`;
+    const { output } = await run.exec(
+      shared,
+      `${config}; kafka-topics ${SERVER} --list --command-config c`,
+    );
+    expect(output).toContain('TLS');
+    expect(output).not.toContain('ssl.truststore');
+  });
+
   it.each([
     ['cat FILE', 1, 'No such file'],
     [`kafka-topics ${SERVER} --list --command-config FILE`, 1, 'No such file'],
@@ -190,6 +200,9 @@ describe('exec', () => {
     ['echo config.providers=f > c; kafka-topics --list --command-config c', 127, 'config.prov'],
     ['kafka-storage info --config FILE', 127, 'does not imitate'],
     ['rpk topic produce t --file FILE', 127, 'rpk --file'],
+    ['rpk topic create t --config FILE', 127, 'rpk --config'],
+    ['rpk topic describe t -cb other.invalid:9092', 127, 'rpk -b'],
+    ['rpk topic list --command-config=FILE', 127, 'rpk --command-config'],
     ['rpk topic produce t -f FILE', 1, 'is not supported'],
     ['kafka-topics --list --bootstrap-server other.invalid:9092', 127, 'the host other.invalid'],
     ['sleep infinity | perl', 127, '`perl`'],
