@@ -71,10 +71,10 @@ export class RecordFile {
     this.writer.finish();
   }
 
-  /** Describes what could make a query's result misleading. */
-  notes(): string[] {
+  /** Describes what could make a query's result misleading. `usesSchemas` says whether `--schema` was given. */
+  notes(usesSchemas: boolean = false): string[] {
     const notes: string[] = [];
-    if (this.hasSchemaIds && this.encoding === 'utf8')
+    if (this.hasSchemaIds && this.encoding === 'utf8' && !usesSchemas)
       notes.push('some values start with a schema id: --schema decodes them');
     else if (this.hasInvalidText)
       notes.push('some bytes are not valid UTF-8 and are read as \ufffd: use --encoding base64');

@@ -98,7 +98,10 @@ export async function registerSchema(
     printNote(`import ${name} version ${version}, id ${id}`);
     return version;
   });
-  const id = await registry.register(subject, body, options.normalize);
+  const id = await registry.register(subject, body, options.normalize).catch((error: unknown) => {
+    const advice = error instanceof UserError ? referenceAdvice(error.message) : null;
+    throw advice === null ? error : new UserError(`${(error as Error).message}\n${advice}`);
+  });
   const of = `/schemas/ids/${id}/versions?${new URLSearchParams({ subject })}`;
   const versions = (await registry.request('GET', of)) as Schema[];
   const version = versions.find((it) => it.subject === subject)?.version ?? null;
@@ -133,10 +136,19 @@ export async function checkSchema(
   else {
     const { explainFailedCheck } = await import('../../schema/explain-incompatibility.ts');
     for (const line of await explainFailedCheck(registry, subject, body, messages)) printLine(line);
+    const advice = referenceAdvice(messages.join('\n'));
+    if (advice !== null) printNote(advice);
   }
   if (!isCompatible) process.exitCode = 1;
   else if (await lacksSubject(subject, registry))
     printNote(`odradek: warning: subject ${subject} does not exist, so any schema is compatible`);
+}
+
+/** Returns advice if a registry's message says that an Avro schema uses a type that it does not define. */
+function referenceAdvice(message: string): string | null {
+  const name = /Undefined (?:schema|name): "?([\w.]*\w)/.exec(message)?.[1];
+  if (name === undefined) return null;
+  return `If another file defines ${name}, register that file first, and add --reference ${name}=SUBJECT:latest`;
 }
 
 /** Returns true only for "subject not found". The registry may authorize the check, but deny listing the versions. */

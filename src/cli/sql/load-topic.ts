@@ -75,7 +75,8 @@ export async function loadTopic(
     renamed,
     ([from, to]) => `the values have a field ${from}, so the other column of that name is ${to}`,
   );
-  for (const note of [...file.notes(), ...renames]) printNote(`${topic}: ${printableText(note)}`);
+  for (const note of [...file.notes(schemas !== null), ...renames])
+    printNote(`${topic}: ${printableText(note)}`);
   return {
     keepTimesAsText: async () => {
       const hasTimes = file.shape.keepTimesAsText();

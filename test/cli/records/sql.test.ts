@@ -113,6 +113,20 @@ it('decodes Avro with its nullable fields, and reports a missing --schema', asyn
   );
 });
 
+it('names the cause if --schema cannot decode a value, and does not advise --schema', async () => {
+  const schema = join(directory, 'shelf.proto');
+  writeFileSync(schema, 'syntax = "proto3"; message Shelf { string room = 1; }');
+  const registry = ['--registry', kafka.schemaRegistryUrl!];
+  const registered = ['schemas', 'register', 'shelves-value', schema, '--json', ...registry];
+  const { id } = JSON.parse((await runCommand(registered)).stdout.toString());
+  const value = `${id.toString(16).padStart(10, '0')}0a0465617374ff`;
+  await odradek('produce', 'shelves', '--encoding', 'hex', value);
+  const { notes } = await odradek('sql', '--schema', 'select * from shelves', ...registry);
+  process.exitCode = undefined;
+  expect(notes).toContain('the Protobuf message indexes are missing or invalid');
+  expect(notes).not.toContain('--schema');
+});
+
 it('reads every record once if a poll is decoded in several slices', async () => {
   for (const first of [0, 1100, 2200]) {
     const length = first === 2200 ? 300 : 1100;

@@ -99,6 +99,32 @@ it.each([
   },
 );
 
+it.each(['register', 'check'])(
+  '%s advises --reference for a type of another file',
+  async (command) => {
+    writeFileSync(file, JSON.stringify({ ...order, namespace: 'shop' }));
+    await run('register', 'order', file);
+    writeFileSync(file, JSON.stringify({ type: 'array', items: 'shop.Order' }));
+    const advice = /Undefined schema: shop.Order.* add --reference shop.Order=SUBJECT:latest$/s;
+    const output = await runCommand([
+      'schemas',
+      command,
+      'orders',
+      file,
+      '--registry',
+      registry.url,
+    ]).then(
+      ({ stdout, stderr }) => stdout + stderr.trimEnd(),
+      (error: Error) => error.message,
+    );
+    process.exitCode = undefined;
+    expect(output).toMatch(advice);
+    expect(await run(command, 'orders', file, '--reference', 'shop.Order=order:latest')).toMatch(
+      /^orders version 1|^compatible/,
+    );
+  },
+);
+
 it('check and register name an incompatible field of a referenced schema', async () => {
   for (const [subject, type] of [
     ['old', 'long'],

@@ -72,6 +72,14 @@ function directoryWith(files: { readonly [name: string]: string }): string {
   return directory;
 }
 
+it('a GitHub workflow is not said to have no services', () => {
+  const job = 'services:\n      kafka: { image: apache/kafka, env: { A: "${{ secrets.A }}" } }';
+  const directory = directoryWith({ 'ci.yml': `on: push\njobs:\n  test:\n    ${job}` });
+  expect(() => read(directory, { files: ['ci.yml'] })).toThrow(
+    /ci.yml is a GitHub workflow, not a Compose file/,
+  );
+});
+
 it.each([{ envFiles: ['a.env', 'b.env'] }, { environment: { COMPOSE_ENV_FILES: 'a.env,b.env' } }])(
   'the files of %j replace .env, and the last one takes precedence',
   (choice) => {

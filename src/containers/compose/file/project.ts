@@ -104,7 +104,7 @@ export function readProject(choice: ProjectChoice): ComposeProject {
       ? []
       : [withAlias(readService(key, definitions, roots), aliases)];
   });
-  if (all.length === 0) throw new UserError(`${shownPath(files[0]!)} has no services`);
+  if (all.length === 0) throw withoutServices(files[0]!, roots);
   const active =
     choice.profiles.length > 0 ? choice.profiles : (get('COMPOSE_PROFILES') ?? '').split(/\s*,\s*/);
   const services = all.filter(
@@ -288,4 +288,13 @@ function withBases(
   const base = found.find((it) => it.source === source) ?? found[0];
   if (base === undefined) throw reference.error(`names the unknown service ${name}`);
   return [...withBases(base, searched, depth + 1), definition];
+}
+
+function withoutServices(file: string, roots: readonly YamlValue[]): UserError {
+  const problem =
+    valuesOf(roots, 'jobs').length === 0
+      ? 'has no services'
+      : "is a GitHub workflow, not a Compose file, and Odradek does not read a job's services. " +
+        'To give the tests a broker, use odradek run -- COMMAND without --compose';
+  return new UserError(`${shownPath(file)} ${problem}`);
 }

@@ -115,7 +115,10 @@ export function writeIndexes(out: ByteWriter, indexes: readonly number[]): void 
 function readIndexes(from: DataReader): number[] {
   const count = from.remaining === 0 ? -1 : Number(from.zigzag());
   if (count === 0) return [0];
-  if (count < 0 || count > NESTED_MAX)
+  const isCount = count > 0 && count <= Math.min(NESTED_MAX, from.remaining);
+  const indexes = isCount ? Array.from({ length: count }, () => Number(from.zigzag())) : [-1];
+  // If a producer leaves out the indexes, the first bytes of its message are read in their place.
+  if (indexes.some((it) => it < 0))
     throw new InvalidRecordError('the Protobuf message indexes are missing or invalid');
-  return Array.from({ length: count }, () => Number(from.zigzag()));
+  return indexes;
 }
