@@ -60,8 +60,10 @@ export const routeHandlers: { readonly [route in ConsoleRoute]: RouteHandler } =
   'GET groups': listGroups,
   'GET group': describeGroup,
   'GET group/in-flight': monitor.listInFlight,
+  'GET group/lags': monitor.listLags,
   'DELETE group': deleteGroup,
   'POST group/offsets': resetGroup,
+  'DELETE group/offsets': deleteGroupOffsets,
   'GET flow': readFlow,
   'GET sheet': readClusterTable,
   'POST sheet': addRow,
@@ -152,6 +154,12 @@ function describeGroup({ client }: UserClient, request: Request): Promise<GroupV
 
 function deleteGroup({ client }: UserClient, request: Request): Promise<void> {
   return groups.deleteGroup(new Admin(client), nameOf(request));
+}
+
+function deleteGroupOffsets({ client }: UserClient, request: Request): Promise<void> {
+  const topic = stringParam('topic', request.query['topic']);
+  if (!topic) throw new BadRequestError('topic is required and must be a non-empty string');
+  return groups.deleteOffsets(new Admin(client), nameOf(request), topic);
 }
 
 function resetGroup({ client }: UserClient, request: Request): Promise<ResetView[]> {

@@ -3,9 +3,12 @@
  * broker's state in the broker's thread.
  */
 
+import type { SavedHandshakes } from '../broker/coordinators/groups/client-handshakes.ts';
+import { clientKey } from '../broker/core/group/assignees.ts';
 import type { Parts } from '../broker/parts.ts';
 import { clientKindOf } from '../protocol/client-kind.ts';
 import { compressionNames } from '../protocol/compression/compression.ts';
+import { findUnnamedLibrary, libraryNamed } from '../protocol/libraries/known-clients.ts';
 import type { FlowClient } from './api-types.ts';
 
 /** The maximum number of clients in the flow diagram. A diagram with more is unreadable. */
@@ -58,8 +61,22 @@ export function flowClients(broker: Parts, nowMs: number): FlowClient[] {
     const names = [...codecs].map((type) => compressionNames[type] ?? String(type));
     clientOf(clientId, host).writes.push({ topic, records, bytes: sizeBytes, codecs: names });
   }
+  const handshakes = broker.earlyFetches?.knownConsumers().handshakes ?? [];
   return [...byKey.values()]
     .filter(({ clientId }) => !['observer', 'broker'].includes(clientKindOf(clientId)))
     .slice(0, CLIENTS_MAX)
-    .map((it) => ({ ...it, reads: [...it.reads].sort() }));
+    .map((it) => ({
+      ...it,
+      software: it.software || libraryOf(it, handshakes),
+      reads: [...it.reads].sort(),
+    }));
+}
+
+/** Recognizes a library that reports no software name by the same signs as the hints, or returns the empty string. */
+function libraryOf({ clientId, host }: Mutable, handshakes: SavedHandshakes): string {
+  const key = clientKey({ clientId, clientHost: host });
+  const handshake = handshakes.findLast((it) => it.key === key);
+  return (
+    libraryNamed(clientId) ?? (handshake && findUnnamedLibrary(handshake.version, clientId)) ?? ''
+  );
 }

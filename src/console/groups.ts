@@ -1,4 +1,4 @@
-/** The group page of the console: members, progress and offset resets, for a group of any type. */
+/** The group page of the console: members, progress, and the reset and deletion of offsets, for a group of any type. */
 import type { Admin } from '../client/admin/admin.ts';
 import type { DescribedGroup } from '../client/admin/group-description.ts';
 import type { ResetTarget } from '../client/admin/offset-resets.ts';
@@ -109,6 +109,30 @@ export async function deleteGroup(admin: Admin, groupId: string): Promise<void> 
     throw new BadRequestError(`${groupId} has active members: stop them before deleting the group`);
   }
   checkResponse(`deleting group ${groupId}`, errorCode);
+}
+
+/** Deletes the offsets that a group of any type has for one topic. */
+export async function deleteOffsets(admin: Admin, groupId: string, topic: string): Promise<void> {
+  const isShare = (await admin.shareGroups.find(groupId)) !== null;
+  const committed = isShare
+    ? (await admin.shareGroups.offsets(groupId)).filter((it) => it.startOffset !== null)
+    : await admin.groups.offsets(groupId);
+  const partitions = committed.filter((it) => it.topic === topic).map((it) => it.partition);
+  if (partitions.length === 0) throw new NotFoundError(`${groupId} has no offsets for ${topic}`);
+  const response = await (isShare
+    ? admin.shareGroups.deleteOffsets(groupId, [topic])
+    : admin.groups.deleteOffsets(groupId, [{ topic, partitions }]));
+  const results = 'responses' in response ? response.responses : response.partitions;
+  for (const { errorCode } of [response, ...results]) {
+    if (errorCode === ErrorCode.NON_EMPTY_GROUP)
+      throw new BadRequestError(`${groupId} has active members: stop them before deleting offsets`);
+    if (errorCode === ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC) {
+      throw new BadRequestError(
+        `${groupId} has members that consume ${topic}: stop them before deleting its offsets`,
+      );
+    }
+    checkResponse(`deleting the offsets of group ${groupId} for ${topic}`, errorCode);
+  }
 }
 
 /** Returns the new offsets, and commits them if `isExecuted` is set. */

@@ -143,6 +143,7 @@ it('rejects invalid requests with a message, and changes nothing', async () => {
     ['GET', 'records?topic=checked&direction=up'],
     ['GET', 'records?topic=checked&offset=-1'],
     ['POST', 'group/offsets?name=g', { topic: 'checked', to: -3 }],
+    ['DELETE', 'group/offsets?name=g'],
     ['GET', 'topic'],
   ];
   const answers = [];

@@ -20,7 +20,7 @@ import {
   takeSample,
 } from './sample.ts';
 import { LAG_MIN, type Stall, StallWatch } from './stall-watch.ts';
-import { historyPointOf, topicActivityOf } from './summary.ts';
+import { historyPointOf, largestLagsOf, topicActivityOf } from './summary.ts';
 
 export type MonitorOptions = Pick<SampleSources, 'listConnectors'> & {
   /** Returns a client with the user's credentials and the client id `DIAGNOSTICS_CLIENT_ID`. */
@@ -43,6 +43,11 @@ export type MonitorState = {
   /** Why the latest attempt failed, or null if it succeeded. */
   readonly error: string | null;
   readonly history: readonly HistoryPoint[];
+  /** The lags of single groups at each point of the history, with the sample's time on the monotonic clock. */
+  readonly lags: readonly {
+    readonly atMs: number;
+    readonly byGroup: ReadonlyMap<string, number>;
+  }[];
   readonly activity: readonly TopicActivity[];
 };
 
@@ -53,6 +58,8 @@ const DURATION_FACTOR = 4;
 /** How long a request waits for a new sample before it gets the previous one, or none. */
 const [WAIT_MS, FIRST_WAIT_MS] = [1000, 10_000];
 const HISTORY_MS = 3_600_000;
+/** The number of groups whose own lag is kept in a point of the history. */
+const CHARTED_GROUPS_MAX = 200;
 /** The minimum distance of two points. It spans a commit interval, because shorter rates of commits would oscillate. */
 const POINT_INTERVAL_MS = 10_000;
 /** The distance of the first two points, so that a new page soon has rates. */
@@ -62,7 +69,13 @@ export class ClusterMonitor {
   private readonly options: MonitorOptions;
   private readonly clients: readonly [Client, Client];
   private readonly stallWatch: StallWatch = new StallWatch();
-  private state: MonitorState = { snapshot: null, error: null, history: [], activity: [] };
+  private state: MonitorState = {
+    snapshot: null,
+    error: null,
+    history: [],
+    lags: [],
+    activity: [],
+  };
   /** The sample of the latest point of the history. */
   private charted: Sample | null = null;
   private sampling: Promise<void> | null = null;
@@ -142,15 +155,20 @@ export class ClusterMonitor {
   }
 
   /** Adds a point to the history, if one is due. */
-  private chart(sample: Sample): Pick<MonitorState, 'history' | 'activity'> {
-    const { history, activity } = this.state;
+  private chart(sample: Sample): Pick<MonitorState, 'history' | 'lags' | 'activity'> {
+    const { history, lags, activity } = this.state;
     const intervalMs = history.length < 2 ? FIRST_POINT_INTERVAL_MS : POINT_INTERVAL_MS;
     const before = this.charted;
-    if (before !== null && sample.atMs - before.atMs < intervalMs) return { history, activity };
+    if (before !== null && sample.atMs - before.atMs < intervalMs)
+      return { history, lags, activity };
     this.charted = sample;
     const point = historyPointOf(sample, before, wallMs());
     return {
       history: [...history.filter(({ atMs }) => point.atMs - atMs <= HISTORY_MS), point],
+      lags: [
+        ...lags.filter(({ atMs }) => sample.atMs - atMs <= HISTORY_MS),
+        { atMs: sample.atMs, byGroup: largestLagsOf(sample, CHARTED_GROUPS_MAX) },
+      ],
       activity: topicActivityOf(sample, before),
     };
   }

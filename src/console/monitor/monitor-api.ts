@@ -9,7 +9,14 @@ import { isInternal, partitionHealthOf } from '../topics.ts';
 import type { UserClient } from '../user-client.ts';
 import type { MonitorState, Snapshot } from './cluster-monitor.ts';
 import { diagnosticsGaps, stuckGroupsOf } from './findings.ts';
-import type { Finding, FindingList, Health, InFlightView, Overview } from './overview-types.ts';
+import type {
+  Finding,
+  FindingList,
+  Health,
+  InFlightView,
+  Overview,
+  PastLag,
+} from './overview-types.ts';
 import { brokersOf, groupLagsOf, problemsOf, sum } from './summary.ts';
 
 const FINDINGS_MAX = 100;
@@ -38,6 +45,7 @@ export async function readOverview({ monitor }: UserClient): Promise<Overview> {
     controllerId: typeof controller === 'number' ? controller : null,
     brokers: brokersOf(snapshot.sample),
     topicCount: topics.filter((it) => !isInternal(it)).length,
+    internalTopicCount: topics.filter(isInternal).length,
     partitionCount: sum(topics.map(({ partitions }) => partitions.length)),
     ...partitionHealthOf(topics),
     groupCount: groups?.length ?? null,
@@ -85,6 +93,15 @@ export async function listInFlight(
     .flatMap(({ deliveries }) => deliveries.filter(({ groupId }) => groupId === name))
     .flatMap(({ topic, partition, members }) => members.map((it) => ({ topic, partition, ...it })));
   return { held, gaps: diagnosticsGaps(sample) };
+}
+
+/** Lists a group's lag at the points of the overview's history, oldest first. */
+export async function listLags({ monitor }: UserClient, request: Request): Promise<PastLag[]> {
+  const name = nameOf(request);
+  return (await monitor.read()).lags.flatMap(({ atMs, byGroup }) => {
+    const lag = byGroup.get(name);
+    return lag === undefined ? [] : [{ ageMs: Math.round(nowMs() - atMs), lag }];
+  });
 }
 
 function snapshotOf({ snapshot, error }: MonitorState): Snapshot {

@@ -63,6 +63,9 @@ export type HistoryPoint = {
   readonly sizeBytes: number | null;
 };
 
+/** A group's committed lag at an earlier time. It has an age, because the browser's clock may differ from the server's. */
+export type PastLag = { readonly ageMs: number; readonly lag: number };
+
 export type TopicActivity = {
   readonly name: string;
   readonly rate: number;
@@ -79,7 +82,10 @@ export type Overview = FindingList & {
   /** The node id of the active controller. Null if there is none, or if the user may not describe the cluster. */
   readonly controllerId: number | null;
   readonly brokers: readonly BrokerSummary[];
+  /** The number of topics that are not internal. */
   readonly topicCount: number;
+  readonly internalTopicCount: number;
+  /** The number of partitions of all topics. */
   readonly partitionCount: number;
   readonly underReplicatedCount: number;
   readonly offlineCount: number;

@@ -124,6 +124,16 @@ export function groupLagsOf({ groups, ends }: Sample): GroupLagSummary[] {
     });
 }
 
+/** Returns the committed lag of the `countMax` groups with the largest, among those whose lag is known in every topic. */
+export function largestLagsOf({ groups, ends }: Sample, countMax: number): Map<string, number> {
+  const known = (groups ?? []).flatMap((group) => {
+    const lags = progressOf(group, ends).map(({ lag }) => lag);
+    const isKnown = lags.length > 0 && !lags.includes(null);
+    return isKnown ? [[group.groupId, sum(lags as number[])] as const] : [];
+  });
+  return new Map(known.sort(([, a], [, b]) => b - a).slice(0, countMax));
+}
+
 /** Returns the size of each topic that is not internal, and its produce rate since the sample `before`. */
 export function topicActivityOf(sample: Sample, before: Sample | null): TopicActivity[] {
   const sizeByTopic = new Map<string, number>();

@@ -83,7 +83,7 @@ it('shows a killed broker on the overview, and on every other page', async () =>
   const banner = ui.page.getByRole('status', { name: 'Cluster health' });
   await figures.getByText('Brokers up 3 of 3').waitFor();
   await figures.getByText(/^Controller Node \d$/).waitFor();
-  for (const name of [/^Throughput in/, /^Committed lag in/, /^Disk use in/])
+  for (const name of [/^Throughput in/, /^Committed lag in/, /^Log size in/])
     await ui.page.getByRole('img', { name }).waitFor();
   await expect.poll(() => banner.textContent(), { timeout: 90_000 }).toBe('');
   await cluster.brokers[spare - 1]!.kill();

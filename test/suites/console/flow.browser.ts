@@ -1,5 +1,5 @@
 /** Tests the first visit to the Flow page in a browser. It needs a broker of its own, which has counted no producer yet. */
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { commitOffsets } from '../../../src/client/commit-offsets.ts';
 import { type Broker, startBroker } from '../../../src/index.ts';
 import { fillTopic, withClient } from '../../console/fill-topic.ts';
@@ -31,4 +31,21 @@ it('explains why Flow shows no producer, until one sends its next record', async
   await producer.disconnect();
   await producers.getByRole('link', { name: 'shop' }).waitFor();
   expect(await ui.page.getByText(explanation).count()).toBe(0);
+});
+
+it('names KafkaJS, which reports no software name, under a plain subtitle', async () => {
+  const producer = kafkaOf(broker, 'till').producer();
+  await producer.connect();
+  onTestFinished(() => producer.disconnect());
+  await ui.open('flow');
+  await ui.row(/^till /).waitFor();
+  expect(
+    await ui
+      .row(/^till /)
+      .getByRole('cell')
+      .nth(1)
+      .textContent(),
+  ).toBe('kafkajs');
+  expect(await ui.page.getByText(/^Which clients produce to which topics/).count()).toBe(1);
+  await ui.review('flow-software');
 });

@@ -11,7 +11,7 @@ import { parseOptions, runSuite, selectByName } from '../../support/suite.js';
 const PACKAGE = 'chromium-headless-shell';
 const PATHS = [`/usr/bin/${PACKAGE}`, '/usr/bin/chromium', '/usr/bin/google-chrome'];
 /** The short form: the main pages, dead letters, and those of a test broker. */
-const SHORT = ['console', 'dead-letters', 'flow', 'offsets', 'testing'];
+const SHORT = ['console', 'dead-letters', 'flow', 'offsets', 'overview', 'testing'];
 const ENDING = '.browser.ts';
 
 const options = parseOptions({ suite: { type: 'string', multiple: true } });

@@ -1,12 +1,12 @@
-/** Tests in a browser that each offset on a group's page leads to its record, or to the reason why there is none. */
-import { afterAll, beforeAll, expect, it } from 'vitest';
+/** Tests the offsets on a group's page in a browser: their links to records, their deletion, and their lag. */
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { commitOffsets } from '../../../src/client/commit-offsets.ts';
 import { type Broker, startBroker } from '../../../src/index.ts';
 import { runCommand } from '../../cli/run-command.ts';
 import { fillTopic, transact, withClient } from '../../console/fill-topic.ts';
 import { startHungConsumer } from '../../console/troubled-clients.ts';
 import { waitUntil } from '../../support/progress.ts';
-import { ConsolePage } from './console-page.ts';
+import { ConsolePage, NARROW, WIDE } from './console-page.ts';
 
 let broker: Broker;
 const ui = new ConsolePage(() => broker.adminUrl!);
@@ -154,4 +154,77 @@ it("links a share group's start offset to its record", async () => {
   await ui.page.getByText('share group').waitFor();
   await follow('Progress', '7');
   expect((await shown())['marked']).toBe('order 7 of partition 0');
+});
+
+async function useWindow(size: typeof WIDE): Promise<void> {
+  await ui.page.setViewportSize(size);
+  onTestFinished(() => ui.page.setViewportSize(WIDE));
+}
+
+async function deleteOffsets(topic: string): Promise<void> {
+  await ui.click('Delete offsets');
+  await ui.page.getByRole('dialog').getByLabel('Topic').selectOption(topic);
+  await ui.click('Delete the offsets');
+}
+
+it("shows a group's offsets in full in a window of 390 px", async () => {
+  await useWindow(NARROW);
+  await openGroupAt('orders', 1, 1_234_567_890);
+  const table = ui.page.getByRole('region', { name: 'Progress' });
+  const link = table.getByRole('link', { name: '1,234,567,890' });
+  expect(await link.evaluate((it) => it.getClientRects().length)).toBe(1);
+  expect(await table.evaluate((it) => it.scrollWidth - it.clientWidth)).toBe(0);
+  await table.scrollIntoViewIfNeeded();
+  await ui.review('offsets-narrow');
+});
+
+it.each([WIDE, NARROW])("deletes a group's offsets for one topic at $width px", async (size) => {
+  const [group, other] = [`moved-${size.width}`, `former-${size.width}`];
+  await fillTopic(broker, other, 2, [{ value: 'a' }]);
+  const places = [other, 'orders'].flatMap((topic) =>
+    [0, 1].map((partition) => ({ topic, partition, offset: 0 })),
+  );
+  await withClient(broker, (it) => commitOffsets(it, group, places));
+  const committed = () =>
+    withClient(broker, async (_, admin) => [...(await admin.groups.offsetsByTopic(group)).keys()]);
+  await useWindow(size);
+  await ui.open(`groups/${group}`);
+  await ui.click('Delete offsets');
+  await ui.click('Cancel');
+  expect(await committed()).toHaveLength(2);
+  await deleteOffsets(other);
+  await ui.row(new RegExp(other)).first().waitFor({ state: 'detached' });
+  expect(await committed()).toEqual(['orders']);
+  await ui.click('Reset offsets');
+  await ui.page.getByRole('region', { name: 'Preview' }).getByRole('link').first().waitFor();
+  const link = ui.page.getByRole('region', { name: 'Preview' }).getByRole('link').first();
+  expect(await link.getAttribute('href')).toContain('orders');
+  await ui.click('Cancel');
+  await ui.click('Delete offsets');
+  await ui.review(`offsets-delete-${size.width}`);
+  await ui.click('Delete the offsets');
+  await ui.page.getByRole('heading', { name: 'Groups' }).waitFor();
+  expect(await committed()).toEqual([]);
+});
+
+it('deletes no offsets of a topic that a member consumes, and says why', async () => {
+  await withClient(broker, (it) =>
+    commitOffsets(it, 'active', [{ topic: 'orders', partition: 0, offset: 3 }]),
+  );
+  const consumer = await startHungConsumer(broker, 'active', 'orders');
+  onTestFinished(() => consumer.stop());
+  await ui.open('groups/active');
+  await deleteOffsets('orders');
+  await ui.page.getByText('active has members that consume orders: stop them').waitFor();
+});
+
+it("deletes a share group's offsets for one topic", async () => {
+  await fillTopic(broker, 'jobs', 1, [{ value: 'a' }]);
+  const places = ['jobs', 'orders'].map((topic) => ({ topic, partition: 0, offset: 1 }));
+  await withClient(broker, (_, admin) => admin.shareGroups.alterOffsets('pool', places));
+  await ui.open('groups/pool');
+  await deleteOffsets('jobs');
+  await ui.row(/jobs/).waitFor({ state: 'detached' });
+  const left = await withClient(broker, (_, admin) => admin.shareGroups.offsets('pool'));
+  expect(left.map(({ topic }) => topic)).toEqual(['orders']);
 });

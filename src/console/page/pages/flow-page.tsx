@@ -33,8 +33,8 @@ export function FlowPage(): JSX.Element {
         title="Flow"
         facts={
           HAS_BROKER
-            ? 'The groups of the cluster, and the clients of this broker with what they produce to it'
-            : 'The groups of the cluster, and the topics that they consume'
+            ? 'Which clients produce to which topics on this broker, and which groups consume them'
+            : 'Which groups consume which topics'
         }
       />
       <LoadStatus answer={answer} problem={problem} />

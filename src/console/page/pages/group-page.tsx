@@ -1,4 +1,4 @@
-/** The page of one group: why it is stuck, if it is, its lag, its members, and the offset reset. */
+/** The page of one group: why it is stuck, if it is, its lag, its members, and the changes to its offsets. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { GroupProgress, GroupView, OffsetReset, ResetView } from '../../api-types.ts';
@@ -7,7 +7,9 @@ import { callApi, get, pathOf } from '../api-client.ts';
 import { Field, LoadStatus, Name, PageHeader, Select, Table } from '../components.tsx';
 import { DialogButton } from '../dialog.tsx';
 import { formatCount, formatDuration, formatNumber } from '../format.ts';
+import { DeleteOffsetsButton } from '../groups/delete-offsets.tsx';
 import { GroupState } from '../groups/group-state.tsx';
+import { LagChart } from '../groups/lag-chart.tsx';
 import {
   lagHistory,
   lagOfGroup,
@@ -15,7 +17,7 @@ import {
   noteGroup,
   partitionKey,
 } from '../groups/lag-history.ts';
-import { Chart, SmallTrend } from '../groups/trend.tsx';
+import { SmallTrend } from '../groups/trend.tsx';
 import { Gaps } from '../health/findings.tsx';
 import { useStuckReasons } from '../health/health.tsx';
 import { linkTo, linkToRecord } from '../location.ts';
@@ -45,6 +47,7 @@ export function GroupPage({ name }: { readonly name: string }): JSX.Element {
         {answer !== null && answer.progress.length > 0 && (
           <ResetButton name={name} progress={answer.progress} whenDone={reload} />
         )}
+        {answer !== null && <DeleteOffsetsButton group={answer} whenDone={reload} />}
         {answer !== null && <DeleteButton {...answer} />}
       </PageHeader>
       <Reasons name={name} />
@@ -52,11 +55,7 @@ export function GroupPage({ name }: { readonly name: string }): JSX.Element {
       {answer !== null && (
         <>
           {lagOfGroup(answer) !== null && lagHistory.of(name).length > 0 && (
-            <Chart
-              name="Committed lag"
-              unit="records"
-              series={[{ name: '', colour: 'amber', samples: lagHistory.of(name) }]}
-            />
+            <LagChart key={name} group={name} />
           )}
           <Progress group={name} progress={answer.progress} />
           <p class="note">
@@ -154,6 +153,7 @@ function Progress({ group, progress }: ProgressProps): JSX.Element {
   return (
     <Table
       label="Progress"
+      kind="offsets"
       columns={{
         Topic: 'text',
         Partition: 'number',
@@ -260,7 +260,8 @@ const TARGETS = [
 
 function ResetButton({ name, progress, whenDone }: ResetProps): JSX.Element {
   const topics = [...new Set(progress.map(({ topic }) => topic))];
-  const [topic, setTopic] = useState(topics[0]!);
+  const [chosen, setTopic] = useState('');
+  const topic = topics.includes(chosen) ? chosen : topics[0]!;
   const [target, setTarget] = useState('earliest');
   const [offset, setOffset] = useState('0');
   const [time, setTime] = useState('');

@@ -77,6 +77,7 @@ function Figures(overview: Overview): JSX.Element {
     brokers,
     controllerId,
     topicCount,
+    internalTopicCount,
     partitionCount,
     underReplicatedCount,
     offlineCount,
@@ -89,7 +90,10 @@ function Figures(overview: Overview): JSX.Element {
         {upCount} <small>of {brokers.length}</small>
       </Figure>
       <Figure name="Controller">{controllerId === null ? '–' : `Node ${controllerId}`}</Figure>
-      <Figure name="Topics">{formatNumber(topicCount)}</Figure>
+      <Figure name="Topics">
+        {formatNumber(topicCount)}{' '}
+        {internalTopicCount > 0 && <small>and {formatNumber(internalTopicCount)} internal</small>}
+      </Figure>
       <Figure name="Groups">{formatNumber(groupCount)}</Figure>
       <Figure name="Under-replicated" isBad={underReplicatedCount > 0}>
         {formatNumber(underReplicatedCount)}{' '}
@@ -136,7 +140,7 @@ function Charts({ history }: Pick<Overview, 'history'>): JSX.Element {
         series={[{ name: '', colour: 'amber', samples: of('lag') }]}
       />
       <Chart
-        name="Disk use"
+        name="Log size"
         unit="bytes"
         series={[{ name: '', colour: 'violet', samples: of('sizeBytes') }]}
         empty="Sizes require the Describe permission on the cluster."
