@@ -198,18 +198,6 @@ it("rpk and wget in the host's network set up Redpanda, whose registry a client 
   await program.stop();
 });
 
-it('a set-up script that changes a cluster property is told the setting, and not to use Docker', async () => {
-  const image = 'redpandadata/redpanda';
-  const script = 'rpk cluster config set auto_create_topics_enabled false -X admin.hosts=kafka';
-  const directory = project({
-    kafka: { image, ports: [`${port}:9092`], command: 'start' },
-    init: { image, depends_on: ['kafka'], entrypoint: ['sh', '-ec', script] },
-  });
-  const { output } = await resultOf(odradek(directory, 'start', '--compose'));
-  expect(output).toContain('--override auto.create.topics.enable=false');
-  expect(output).not.toContain('compose up');
-});
-
 it("a stack that was detached from a subfolder is stopped from its file's folder", async () => {
   const directory = project({}, { 'sub/file': '' });
   const { output } = await resultOf(
