@@ -76,8 +76,10 @@ export class RecordFile {
     const notes: string[] = [];
     if (this.hasSchemaIds && this.encoding === 'utf8' && !usesSchemas)
       notes.push('some values start with a schema id: --schema decodes them');
-    else if (this.hasInvalidText)
-      notes.push('some bytes are not valid UTF-8 and are read as \ufffd: use --encoding base64');
+    else if (this.hasInvalidText) {
+      const advice = usesSchemas ? '' : ': use --encoding base64';
+      notes.push(`some bytes are not valid UTF-8 and are read as \ufffd${advice}`);
+    }
     if (this.objectCount > 0 && this.otherCount > 0) {
       notes.push(`${this.otherCount} of the values are not JSON objects, so their fields are NULL`);
     }

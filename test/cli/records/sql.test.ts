@@ -124,7 +124,7 @@ it('names the cause if --schema cannot decode a value, and does not advise --sch
   const { notes } = await odradek('sql', '--schema', 'select * from shelves', ...registry);
   process.exitCode = undefined;
   expect(notes).toContain('the Protobuf message indexes are missing or invalid');
-  expect(notes).not.toContain('--schema');
+  expect(notes).not.toMatch(/--schema|--encoding/);
 });
 
 it('reads every record once if a poll is decoded in several slices', async () => {
