@@ -1,5 +1,6 @@
 /** Each difference from Apache Kafka that `odradek.strict` removes, with the behaviour of both modes. */
 import { describe, expect, it } from 'vitest';
+import { ConfigResourceType } from '../../src/protocol/config/resource-type.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { SimBroker } from '../simulator/sim-broker.ts';
 import { SimCluster } from '../simulator/sim-cluster.ts';
@@ -119,6 +120,26 @@ describe.each([true, false])('with odradek.strict=%s', (isStrict) => {
       });
     expect(join()).toMatchObject({ errorCode: NONE, heartbeatIntervalMs: isStrict ? 5000 : 3000 });
     expect(join().errorCode).toBe(NONE);
+  });
+
+  const alter = (sim: SimBroker, resourceType: number, resourceName: string, config: object) =>
+    sim.requestOnce('IncrementalAlterConfigs', 1, {
+      resources: [{ resourceType, resourceName, configs: [config] }],
+    }).responses[0]!.errorCode;
+
+  it('only strict mode refuses APPEND to the list of a client-metrics subscription', () => {
+    const append = { name: 'metrics', configOperation: 2, value: 'a' };
+    expect(alter(started(), ConfigResourceType.CLIENT_METRICS, 'm', append)).toBe(
+      isStrict ? ErrorCode.INVALID_CONFIG : NONE,
+    );
+  });
+
+  it('only strict mode validates the values that a topic inherits', () => {
+    const change = { name: 'retention.ms', value: '1000' };
+    const withFlushInterval = (value: string) =>
+      alter(started({ 'log.flush.interval.ms': value }), ConfigResourceType.TOPIC, 't', change);
+    expect(withFlushInterval('-1')).toBe(isStrict ? ErrorCode.INVALID_CONFIG : NONE);
+    expect(withFlushInterval('1000')).toBe(NONE);
   });
 
   it('only strict mode waits for the session of a killed broker', () => {

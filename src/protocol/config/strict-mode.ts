@@ -28,6 +28,7 @@ export type Difference =
   | 'repeatedEntry'
   | 'changedList'
   | 'tiedAssignors'
+  | 'inheritedValue'
   | 'promptAssignment'
   | 'rebalanceDelay'
   | 'kafkaPythonDelay'
@@ -97,6 +98,12 @@ export const DIFFERENCES: Readonly<Record<Difference, Row>> = {
     'One member of a consumer group asks for the server assignor `range`, and one for `uniform`',
     'Computes a new assignment at every heartbeat of the first',
     'Keeps to `uniform`',
+  ],
+  inheritedValue: [
+    'response',
+    'A topic sets a config, and inherits a value that only a broker may have, such as `log.flush.interval.ms=-1`',
+    'Returns INVALID_CONFIG',
+    "Checks only the topic's own values",
   ],
   promptAssignment: [
     'response',

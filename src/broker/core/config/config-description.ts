@@ -232,7 +232,9 @@ export function describeGroupConfigs(
       : [{ name, value: definition.defaultValue, source: ConfigSource.DEFAULT_CONFIG }];
     const ofBroker = hasBrokerConfig ? broker.text(brokerName) : definition.defaultValue;
     const inherited = isAssignor ? TASK_ASSIGNOR : ofBroker;
-    const value = own === undefined ? inherited : textOf(definition, own);
+    // Apache Kafka prints an internal config as it was written.
+    const ownText = own === undefined || definition.internal ? own : textOf(definition, own);
+    const value = ownText === undefined ? inherited : ownText;
     if (own !== undefined) synonyms.unshift({ name, value, source: ConfigSource.GROUP_CONFIG });
     described.push(describe(name, definition, value, false, synonyms));
   }

@@ -21,7 +21,7 @@ import { findBrokerDefinitionIn } from '../../../protocol/kafka-release.ts';
 import { TASK_ASSIGNOR } from './assignor-names.ts';
 import type { KafkaConfig } from './kafka-config.ts';
 import { checkKeptListeners } from './listener-change.ts';
-import { topicConfigDefault } from './topic-config.ts';
+import { brokerConfigByTopicConfig, topicConfigDefault } from './topic-config.ts';
 
 /**
  * The error code and message with which an invalid config change is rejected. The message is Apache Kafka's, and the
@@ -109,6 +109,22 @@ export function validateTopicConfig(
       return invalidConfig(`conflict topic config setting ${lags}`);
     }
     return validateRemoteStorage(value, broker, existing);
+  });
+}
+
+/** Checks the broker's defaults that a topic would inherit. A broker config can have a wider range than the topic's. */
+export function validateInheritedConfigs(
+  overrides: Overrides,
+  broker: KafkaConfig,
+): ConfigRejection | null {
+  return rejectionOf(() => {
+    for (const definition of broker.definitions('topic').values()) {
+      const { name } = definition;
+      if (overrides.has(name) || !broker.isSet(brokerConfigByTopicConfig.get(name) ?? '')) continue;
+      const { text } = topicConfigDefault(definition, broker);
+      if (text !== null) parseConfigValue(definition, text);
+    }
+    return null;
   });
 }
 

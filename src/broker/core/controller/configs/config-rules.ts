@@ -14,6 +14,7 @@ import {
   type ConfigRejection,
   validateClientMetricsConfig,
   validateGroupConfig,
+  validateInheritedConfigs,
   validateTopicConfig,
 } from '../../config/config-validation.ts';
 import type { KafkaConfig } from '../../config/kafka-config.ts';
@@ -67,7 +68,9 @@ function topicError(
   }
   const nameError = topicNameError(name);
   if (nameError !== null) return apiError(ErrorCode.INVALID_TOPIC_EXCEPTION, nameError);
-  return toApiError(validateTopicConfig(values, config, existing));
+  const refusal = validateTopicConfig(values, config, existing);
+  if (refusal !== null || config.differsIn('inheritedValue')) return toApiError(refusal);
+  return toApiError(validateInheritedConfigs(values, config));
 }
 
 function toApiError(refusal: ConfigRejection | null): ApiError | null {

@@ -1,7 +1,7 @@
 /**
  * The effective configs of a newly created topic, each with its source
  * (KafkaConfigSchema.resolveEffectiveTopicConfigs). A broker config in hours or minutes counts here as the source of
- * the topic's millisecond config, whereas DescribeConfigs does not report it.
+ * the topic's millisecond config, whereas DescribeConfigs does not report it. Other values keep their spelling.
  */
 
 import { ConfigSource } from '../../../../protocol/config/config-source.ts';
@@ -51,11 +51,13 @@ function inherited(
 ): EffectiveConfig {
   const brokerName = brokerConfigByTopicConfig.get(name) ?? '';
   const names = SYNONYMS.get(brokerName) ?? [brokerName];
-  const isSetIn = (values: ReadonlyMap<string, string>): boolean =>
-    names.some((synonym) => values.has(synonym));
-  let source: number = ConfigSource.DEFAULT_CONFIG;
-  if (isSetIn(config.dynamicForBroker)) source = ConfigSource.DYNAMIC_BROKER_CONFIG;
-  else if (isSetIn(config.dynamicDefaults)) source = ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG;
-  else if (isSetIn(config.staticProperties)) source = ConfigSource.STATIC_BROKER_CONFIG;
-  return { name, value: parsed.get(name)?.text ?? null, source };
+  const layers = [
+    [ConfigSource.DYNAMIC_BROKER_CONFIG, config.dynamicForBroker],
+    [ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG, config.dynamicDefaults],
+    [ConfigSource.STATIC_BROKER_CONFIG, config.staticProperties],
+  ] as const;
+  const [source, values] = layers.find(([, values]) => names.some((it) => values.has(it))) ?? [
+    ConfigSource.DEFAULT_CONFIG,
+  ];
+  return { name, value: values?.get(brokerName) ?? parsed.get(name)?.text ?? null, source };
 }

@@ -161,7 +161,9 @@ function createTopic(
   // When a config is named twice, the last value counts.
   const values = new Map(topic.configs.map((it) => [it.name, it.value!]));
   if (isTieredByDefault(config, name, values)) values.set('remote.storage.enable', 'true');
-  const configError = configResourceError(config, ConfigResourceType.TOPIC, name, values);
+  // As in Apache Kafka, a topic without configs takes the broker's defaults unchecked.
+  const configError =
+    values.size === 0 ? null : configResourceError(config, ConfigResourceType.TOPIC, name, values);
   if (configError !== null) return failedResult(name, configError);
   const placement = decideReplicas(image, soft.prng, config, topic);
   if (!Array.isArray(placement)) return failedResult(name, placement as ApiError);
