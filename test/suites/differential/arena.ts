@@ -12,6 +12,9 @@ import type { RecordedStep } from './stored.ts';
 /** A sequence mostly waits for its brokers to settle. */
 const CONCURRENT_SEQUENCES = 12;
 
+/** What repeating and shrinking a sequence need of an arena. */
+export type Runner = Pick<Arena, 'setup' | 'capacity' | 'run'>;
+
 export class Arena {
   readonly setup: Setup;
   /** The number of sequences that run at once. */

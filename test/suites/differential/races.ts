@@ -3,7 +3,7 @@
  * and which member gets which partition. No application can rely on such a result.
  */
 import type { Scene } from './accepted/entry.ts';
-import type { Arena } from './arena.ts';
+import type { Runner } from './arena.ts';
 import { compareResponses } from './compare.ts';
 import type { Outcome } from './lockstep.ts';
 import type { Step } from './step.ts';
@@ -16,7 +16,7 @@ const WAVES = [1, 3, 12];
  * in a repetition excuses nothing, because its own result must not vary where Kafka's does not.
  */
 export async function withoutRaces(
-  arena: Arena,
+  arena: Runner,
   steps: readonly Step[],
   first: Outcome,
 ): Promise<readonly Scene[]> {

@@ -17,6 +17,7 @@ export type SearchOptions = {
   /** Only the seeds whose profiles match run and count. */
   readonly profiles: RegExp;
   readonly printsHistory: boolean;
+  readonly shrinks: boolean;
 };
 
 /** Groups, transactional ids and ACLs outlive their sequences, and make listings slow. So the brokers are replaced. */
@@ -92,10 +93,11 @@ export class Search {
     const seconds = Math.round((performance.now() - this.startMs) / 1000);
     const title = `FAILED seed ${seed} (${profile}) after ${seconds} s: ${signature}`;
     if (increment(this.failures, signature) > 1) return console.log(title);
-    const small = await shrink(arena, { steps, outcome }, signature);
+    const found = { steps: steps.slice(0, outcome.stepCount), outcome };
+    const small = this.options.shrinks ? await shrink(arena, found, signature) : found;
     const sequence = formatSequence({ setup: this.setup, shows: signature, steps: small.steps });
     console.log(
-      `${title}\n${command} repeats it. In this shrunk sequence, ${describeFailure(small.outcome.failures)}\n${sequence}`,
+      `${title}\n${command} repeats it. In this sequence, ${describeFailure(small.outcome.failures)}\n${sequence}`,
     );
   }
 

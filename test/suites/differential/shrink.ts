@@ -1,5 +1,5 @@
 /** Removes steps, and then the elements of lists, from a sequence for as long as it shows the same difference. */
-import type { Arena } from './arena.ts';
+import type { Runner } from './arena.ts';
 import type { Outcome } from './lockstep.ts';
 import { signatureOf } from './report.ts';
 import { isRead, type Step } from './step.ts';
@@ -12,8 +12,8 @@ type Edits = (steps: readonly Step[]) => Step[][];
 /** The limit on the runs for one difference. */
 const RUNS_MAX = 300;
 
-export async function shrink(arena: Arena, found: Witness, signature: string): Promise<Witness> {
-  let best = cut(found);
+export async function shrink(arena: Runner, found: Witness, signature: string): Promise<Witness> {
+  let best = found;
   let runCount = 0;
   const attempt = async (steps: Step[]): Promise<Witness | null> => {
     const outcome = await arena.run(steps);

@@ -10,6 +10,7 @@
  *   --setup NAME       use only this set-up of setups.ts; the option can be repeated
  *   --profile PATTERN  search only the seeds of these profiles of generator/profiles.ts
  *   --history          print every request with its responses
+ *   --no-shrink        print a failing sequence as it is. Shrinking takes minutes with restarts
  *   --record           store Kafka's responses in the sequences that --case selects
  */
 import { randomInt } from 'node:crypto';
@@ -46,6 +47,7 @@ const options = parseOptions({
   setup: { type: 'string', multiple: true },
   profile: { type: 'string', default: '' },
   history: { type: 'boolean', default: false },
+  'no-shrink': { type: 'boolean', default: false },
   record: { type: 'boolean', default: false },
 });
 const isSearch = [options.seed, options.seeds, options.minutes].some((it) => it !== undefined);
@@ -100,7 +102,12 @@ async function arenaOf(setup: Setup, isFresh = false): Promise<Arena> {
 }
 
 function searchOptionsOf(setup: Setup): SearchOptions {
-  const shared = { profiles, printsHistory: options.history, durationMs: Number.POSITIVE_INFINITY };
+  const shared = {
+    profiles,
+    printsHistory: options.history,
+    shrinks: !options['no-shrink'],
+    durationMs: Number.POSITIVE_INFINITY,
+  };
   if (!isSearch)
     return { ...shared, firstSeed: 1, seedCount: setup.fixedSeeds / (options.all ? 1 : 10) };
   if (minutes === undefined) return { ...shared, firstSeed, seedCount: seedCount ?? 1 };

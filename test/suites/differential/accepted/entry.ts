@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ApiName } from '../../../simulator/messages.ts';
 import type { Message } from '../../../support/tcp-client.ts';
 import { compareResponses, type Difference, type Pair } from '../compare.ts';
-import type { Setup } from '../setups.ts';
+import { OLDER_KAFKA, type Setup } from '../setups.ts';
 import { isMessage, type RequestStep, type Step, valuesAt } from '../step.ts';
 
 /** A request of a sequence, with both masked responses. */
@@ -87,4 +87,8 @@ export function isSurplusCopy({ exchange, difference }: Scene, side: keyof Pair<
   const isEqual = (it: unknown): boolean =>
     compareResponses({ kafka: element, odradek: it as Message }).length === 0;
   return valuesAt(exchange[other], difference.path).some(isEqual);
+}
+
+export function isOlderRelease({ setup }: Scene): boolean {
+  return setup.release === OLDER_KAFKA;
 }

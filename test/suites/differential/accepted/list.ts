@@ -5,6 +5,7 @@
  * Kafka's crashes and hangs are never imitated, and neither is anything that would lose, repeat or reorder a record.
  */
 import { ADMIN_DIFFERENCES } from './admin.ts';
+import { CLUSTER_DIFFERENCES } from './cluster.ts';
 import type { Accepted } from './entry.ts';
 import { GROUP_DIFFERENCES } from './groups.ts';
 import { OLDER_RELEASE_DIFFERENCES } from './older-release.ts';
@@ -20,5 +21,6 @@ export const ACCEPTED: readonly Accepted[] = [
   ...GROUP_DIFFERENCES,
   ...SHARE_DIFFERENCES,
   ...STREAMS_DIFFERENCES,
+  ...CLUSTER_DIFFERENCES,
   ...OLDER_RELEASE_DIFFERENCES,
 ];

@@ -101,10 +101,12 @@ function valueFor(s: Script, [, name, type, defaultValue, validValues]: ConfigRo
 }
 
 function resource(s: Script): { resourceName: string; resourceType: number; set: ConfigSet } {
+  // Group configs are an accepted difference from Kafka 3.9, which ends a sequence.
+  const group = s.isOlderRelease && s.chance(0.995) ? 'topic' : 'group';
   const set =
     s.profile === 'broker-configs'
       ? s.pick('broker', 'broker', 'broker', 'topic')
-      : s.pick('topic', 'topic', 'topic', 'group', 'group', 'client-metrics');
+      : s.pick('topic', 'topic', 'topic', group, group, 'client-metrics');
   const names = {
     topic: () => s.topic(),
     group: () => s.group(),

@@ -3,7 +3,7 @@ import { Prng } from '../../../../src/base/prng.ts';
 import { ApiKey } from '../../../../src/protocol/api-keys.ts';
 import { parseKafkaRelease } from '../../../../src/protocol/kafka-release.ts';
 import type { ApiName } from '../../../simulator/messages.ts';
-import type { Setup } from '../setups.ts';
+import { OLDER_KAFKA, type Setup } from '../setups.ts';
 import { fitToVersion, type Step, type SymbolicRequest } from '../step.ts';
 
 /** Adds one or more steps. */
@@ -38,6 +38,10 @@ export class Script {
 
   get isCluster(): boolean {
     return this.setup.nodeCount > 1;
+  }
+
+  get isOlderRelease(): boolean {
+    return this.setup.release === OLDER_KAFKA;
   }
 
   /** Adds a request, unless the release does not serve it. */

@@ -8,6 +8,11 @@ const Permission = { ANY: 1, DENY: 2, ALLOW: 3 };
 const Match = { EXACT: 0, DEFAULT: 1, ANY: 2, UNKNOWN: 3 };
 const ANY_OPERATION = 1;
 
+/** Kafka 3.9 differs on `value` in a way that ends the sequence, so it usually gets the substitute. */
+function sinceKafka4<Value>(s: Script, value: Value, substitute: Value): Value {
+  return s.isOlderRelease && s.chance(0.9) ? substitute : value;
+}
+
 function aclResource(s: Script): readonly [type: number, name: string] {
   const { TOPIC, GROUP, TRANSACTIONAL_ID } = Resource;
   const topic = [TOPIC, s.pick(s.existingTopic(), s.existingTopic(), '~c')] as const;
@@ -21,13 +26,21 @@ function principal(s: Script): string {
 
 /** Usually returns the code of an operation on topics or groups, from ALL (2) to ALTER_CONFIGS (11). */
 function operation(s: Script): number {
-  return s.mostly(s.pick(2, 3, 3, 4, 4, 5, 6, 7, 8, 8, 10, 11), ANY_OPERATION, 9, 12, 13, 15);
+  return s.mostly(
+    s.pick(2, 3, 3, 4, 4, 5, 6, 7, 8, 8, 10, 11),
+    ANY_OPERATION,
+    9,
+    12,
+    13,
+    sinceKafka4(s, 15, 14),
+  );
 }
 
 export function createAcls(s: Script): void {
   const { ALLOW, DENY } = Permission;
   const creations = s.some(() => {
     const [type, name] = aclResource(s);
+    const oddHost = sinceKafka4(s, s.pick('', '127.0.0.0/8', '127.0.0.0/99'), 'localhost');
     const isPrefixed = s.chance(0.15);
     return {
       resourceName: s.mostly(isPrefixed ? '~' : name, ''),
@@ -38,7 +51,7 @@ export function createAcls(s: Script): void {
         Pattern.MATCH,
       ),
       principal: principal(s),
-      host: s.mostly('*', '127.0.0.1', '127.0.0.2', '', '127.0.0.0/8', '127.0.0.0/99'),
+      host: s.mostly('*', '127.0.0.1', '127.0.0.2', oddHost, oddHost, oddHost),
       operation: operation(s),
       permissionType: s.mostly(s.pick(ALLOW, ALLOW, ALLOW, DENY), Permission.ANY),
     };
