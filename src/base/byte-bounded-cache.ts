@@ -19,17 +19,20 @@ export class ByteBoundedCache<Key, Value> {
 
   /**
    * Stores a value and evicts the least recently used entries until it fits. A value larger than the whole cache is not
-   * stored.
+   * stored. Returns the evicted values.
    */
-  set(key: Key, value: Value, bytes: number): void {
+  set(key: Key, value: Value, bytes: number): Value[] {
+    const evicted: Value[] = [];
     this.delete(key);
-    if (bytes > this.bytesMax) return;
+    if (bytes > this.bytesMax) return evicted;
     this.entries.set(key, { value, bytes });
     this.totalBytes += bytes;
-    for (const oldest of this.entries.keys()) {
+    for (const [oldest, entry] of this.entries) {
       if (this.totalBytes <= this.bytesMax) break;
       this.delete(oldest);
+      evicted.push(entry.value);
     }
+    return evicted;
   }
 
   delete(key: Key): void {

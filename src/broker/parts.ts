@@ -193,6 +193,7 @@ function newTier(node: Parts, options: BrokerOptions): RemoteTier | null {
     peers,
     channel,
     answers,
+    isHeld: node.logs.store.options.isHeld,
     prng: options.prng.split(),
   });
 }

@@ -46,6 +46,8 @@ export class SimObjectStore {
   connectionCount = 0;
   delayMsMax = 5;
   failureProbability = 0;
+  /** Whether a get uses the request's buffer, as a directory does. S3 returns its own. */
+  usesTargets = true;
   /** While it returns true for a request, that request does not complete. */
   holds: (request: ObjectRequest) => boolean = () => false;
   private readonly prng: Prng;
@@ -62,6 +64,8 @@ export class SimObjectStore {
     const store: ObjectStore = {
       start: (request) => {
         if (request.kind !== 'find' && request.kind !== 'replace') this.requests.push(request);
+        // A real read may write to its target at any time until it completes.
+        if (request.kind === 'get') request.target?.fill(0xa5);
         if (request.kind === 'put') this.objects.set(request.key, Buffer.from('unfinished'));
         pending.set(++lastId, {
           request,
@@ -103,9 +107,10 @@ export class SimObjectStore {
     if (request.kind === 'get') {
       const { position = 0, size = Infinity } = request.range ?? {};
       const bytes = objects.get(key)?.subarray(position, position + size);
-      return bytes === undefined
-        ? { message: `${key} does not exist`, isTemporary: false }
-        : Buffer.from(bytes);
+      if (bytes === undefined) return { message: `${key} does not exist`, isTemporary: false };
+      const { target } = request;
+      if (target === undefined || !this.usesTargets) return Buffer.from(bytes);
+      return target.subarray(0, bytes.copy(target));
     }
     if (request.kind === 'delete') {
       objects.delete(key);

@@ -2,15 +2,21 @@
  * Keeps decoded parts of remote objects in memory. A lookup never waits: on a miss it starts the read and returns
  * `PENDING`, and the caller repeats its whole operation when `takeWoken` has returned its log.
  *
- * Memory is bounded by the two caches, plus `remote.log.reader.threads` reads in flight.
+ * Memory is bounded by the two caches, a pool of evicted buffers, and `remote.log.reader.threads` reads in flight.
+ *
+ * Without the pool, garbage collection takes most of the CPU time of a catch-up read. A buffer has one owner at a time: the
+ * pool, a read in flight, or the cache. Records are evicted only while completions are taken, when no response is being
+ * built, and the pool skips a buffer for as long as an unsent response holds a slice of it.
  */
 import { ByteBoundedCache } from '../../base/byte-bounded-cache.ts';
 import { messageOf } from '../../base/error-message.ts';
 import type { RateLimitedWarnings } from '../../base/rate-limited-warnings.ts';
 import type { ByteRange } from '../core/tiering/object-layout.ts';
+import { ReadBuffers } from '../log/cache/read-buffers.ts';
 import type { NodeView } from '../node/node-view.ts';
 import type { ObjectCompletion, ObjectStore, StoreFailure } from './object-store.ts';
 import type { RemoteLog } from './remote-log.ts';
+import type { TierHost } from './remote-tier.ts';
 import type { TierCounters } from './tier-metrics.ts';
 
 /** The result of a lookup without a value. `error` describes a permanent failure, and is null if it is worth waiting. */
@@ -29,6 +35,8 @@ export type ObjectPart<Value> = {
   readonly key: string;
   readonly range: ByteRange | null;
   readonly decode: (bytes: Buffer) => Value;
+  /** Whether the value is the range's bytes themselves, and their buffer may be reused once they are evicted. */
+  readonly isReusable?: boolean;
 };
 
 /** Records and indexes have a cache each, so that a long read does not evict the indexes that it needs. */
@@ -39,6 +47,8 @@ type Load = {
   readonly shelf: Shelf;
   readonly remote: RemoteLog;
   readonly part: ObjectPart<object>;
+  /** The pool's buffer that the store was offered. */
+  readonly target?: Buffer | undefined;
 };
 
 type Failure = StoreFailure & { readonly retryAtMs: number; isReported: boolean };
@@ -47,6 +57,8 @@ const INDEX_BYTES_MAX = 32 * 1024 * 1024;
 /** The memory that an entry takes besides its bytes. */
 const ENTRY_BYTES = 256;
 const RETRY_MS = 500;
+/** The size limit of the pool, as a share of the cache for records. It equals the share for reading ahead. */
+const POOL_SHARE = 1 / 4;
 
 export class ObjectCache {
   readonly recordBytesMax: number;
@@ -57,6 +69,9 @@ export class ObjectCache {
   private readonly counters: TierCounters;
   private readonly warnings: RateLimitedWarnings;
   private readonly shelves: Record<Shelf, ByteBoundedCache<string, object>>;
+  private readonly buffers: ReadBuffers;
+  /** The cached values whose memory is the pool's. */
+  private readonly pooled: WeakSet<object> = new WeakSet();
   private readonly loads: Map<number, Load> = new Map();
   private readonly loadingIds: Set<string> = new Set();
   /** The parts that are not read again yet, oldest first. */
@@ -65,7 +80,7 @@ export class ObjectCache {
   private hasChanged = false;
 
   constructor(
-    node: NodeView,
+    { node, isHeld }: Pick<TierHost, 'node' | 'isHeld'>,
     store: ObjectStore,
     recordBytesMax: number,
     counters: TierCounters,
@@ -76,6 +91,7 @@ export class ObjectCache {
     this.recordBytesMax = recordBytesMax;
     this.counters = counters;
     this.warnings = warnings;
+    this.buffers = new ReadBuffers(POOL_SHARE * recordBytesMax, isHeld);
     this.shelves = {
       records: new ByteBoundedCache(recordBytesMax),
       indexes: new ByteBoundedCache(INDEX_BYTES_MAX),
@@ -114,12 +130,10 @@ export class ObjectCache {
       return this.shelves[shelf].get(id) as Value | undefined;
     }
     this.loadingIds.add(id);
-    this.loads.set(this.store.start({ kind: 'get', key: part.key, range: part.range }), {
-      id,
-      shelf,
-      remote,
-      part,
-    });
+    const { key, range, isReusable } = part;
+    const target = isReusable === true ? this.buffers.take(range!.size) : undefined;
+    const requestId = this.store.start({ kind: 'get', key, range, target });
+    this.loads.set(requestId, { id, shelf, remote, part, target });
     this.counters.add('fetchRequests', remote, 1);
     return undefined;
   }
@@ -137,8 +151,15 @@ export class ObjectCache {
     this.loads.delete(requestId);
     this.loadingIds.delete(load.id);
     this.hasChanged = true;
-    if (Buffer.isBuffer(result)) this.keep(load, result);
-    else this.fail(load.remote, load.id, result);
+    const { target } = load;
+    if (Buffer.isBuffer(result)) {
+      if (result.buffer === target?.buffer) this.pooled.add(result);
+      else if (target !== undefined) this.buffers.drop(target);
+      this.keep(load, result);
+    } else {
+      // The target is not reused, because a request that has failed may still write to it.
+      this.fail(load.remote, load.id, result);
+    }
     return true;
   }
 
@@ -177,11 +198,12 @@ export class ObjectCache {
       const value = part.decode(bytes);
       const sizeBytes = ENTRY_BYTES + (Buffer.isBuffer(value) ? value.length : bytes.length);
       // One operation needs up to three indexes at once, so each must fit however large it is.
-      this.shelves[shelf].set(
+      const evicted = this.shelves[shelf].set(
         id,
         value,
         shelf === 'indexes' ? Math.min(sizeBytes, INDEX_BYTES_MAX / 4) : sizeBytes,
       );
+      for (const it of evicted) if (this.pooled.has(it)) this.buffers.drop(it as Buffer);
     } catch (error) {
       this.fail(remote, id, { message: `${part.key}: ${messageOf(error)}`, isTemporary: false });
     }

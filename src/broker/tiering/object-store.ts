@@ -11,7 +11,13 @@ export type ObjectSource = Buffer | { readonly path: string; readonly sizeBytes:
 
 export type ObjectRequest =
   /** Reads the whole object if `range` is null. The result is shorter than the range if the object ends in it. */
-  | { readonly kind: 'get'; readonly key: string; readonly range: ByteRange | null }
+  | {
+      readonly kind: 'get';
+      readonly key: string;
+      readonly range: ByteRange | null;
+      /** A buffer of the range's size that the store may use for the result. It must not write to it after a success. */
+      readonly target?: Buffer | undefined;
+    }
   | { readonly kind: 'put'; readonly key: string; readonly source: ObjectSource }
   /** Reads a small object that need not exist. The result is empty if it does not. */
   | { readonly kind: 'find'; readonly key: string }

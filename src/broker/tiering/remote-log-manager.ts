@@ -100,7 +100,7 @@ export class RemoteLogManager implements RemoteTier {
       REMOTE_LOG_METADATA_TOPIC_NAME,
     );
     this.metadata = new MetadataReader(host, warnings);
-    this.cache = new ObjectCache(node, store, settings.cacheBytes, counters, warnings);
+    this.cache = new ObjectCache(host, store, settings.cacheBytes, counters, warnings);
     const { metadata, cache } = this;
     this.reader = new RemoteReader({ cache, keyScheme }, metadata);
     this.searches = new TimestampSearches(host, this.reader);

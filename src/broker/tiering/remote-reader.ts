@@ -55,7 +55,7 @@ export class RemoteReader {
       const aborted = needsAborted ? this.findAborted(remote, log, offset, nextOffset) : [];
       if (aborted instanceof Unavailable) return aborted;
       const slices = objects.slices(position - sizeBytes, sizeBytes);
-      const chunks = request.isParsed && slices.length > 1 ? [Buffer.concat(slices)] : slices;
+      const chunks = request.isParsed && sizeBytes > 0 ? [Buffer.concat(slices)] : slices;
       if (sizeBytes > 0)
         this.readAhead(remote, log, shared, objects.readAhead(position, aheadBytes));
       return { kind: 'data', chunks, sizeBytes, nextOffset, aborted };

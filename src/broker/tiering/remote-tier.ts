@@ -6,6 +6,7 @@ import type { Prng } from '../../base/prng.ts';
 import type { ErrorCode } from '../../protocol/error-codes.ts';
 import type { ControllerChannel } from '../controller/controller-channel.ts';
 import type { Coordinator } from '../coordinators/shards/coordinator.ts';
+import type { IsHeld } from '../log/log-directory.ts';
 import type { AbortedTransaction } from '../log/segments/transaction-index.ts';
 import type { NodeView } from '../node/node-view.ts';
 import type { ResponseQueue } from '../node/response-queue.ts';
@@ -38,6 +39,7 @@ export type TierHost = {
   readonly peers: PeerSender<TierTag>;
   readonly channel: ControllerChannel;
   readonly answers: ResponseQueue;
+  readonly isHeld: IsHeld;
   readonly prng: Prng;
 };
 
@@ -48,14 +50,17 @@ export type RemoteReadRequest = {
   readonly sizeBytesMax: number;
   readonly atLeastOne: boolean;
   readonly isReadCommitted: boolean;
-  /** Whether the broker itself parses the batches. Their checksums are then verified, and they form one chunk. */
+  /** Whether the broker itself parses the batches. Their checksums are then verified, and they are copied into one chunk. */
   readonly isParsed: boolean;
 };
 
 export type RemoteRead =
   | {
       readonly kind: 'data';
-      /** Whole batches, which may span chunks. Their memory is never reused. */
+      /**
+       * Whole batches, which may span chunks. Unless the read `isParsed`, their memory is reused after this tick, as soon as no
+       * unsent response holds it.
+       */
       readonly chunks: Buffer[];
       readonly sizeBytes: number;
       readonly nextOffset: number;

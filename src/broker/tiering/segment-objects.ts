@@ -156,11 +156,17 @@ export class SegmentObjects {
 
   /** Loads a batch and checks its checksum. Returns null on success. */
   verify(position: number, sizeBytes: number): Unavailable | null {
-    const unavailable = this.view(position, sizeBytes);
+    const unavailable = this.load(position, sizeBytes) ?? this.view(position, HEADER_SIZE_BYTES);
     if (unavailable !== null) return unavailable;
-    const { buffer, at } = this;
-    const isIntact = crc32c(buffer, at + CRC_START, at + sizeBytes) === crc(buffer, at);
-    return isIntact ? null : this.corrupt(position);
+    const actual = this.checksum(position + CRC_START, sizeBytes - CRC_START);
+    return actual === crc(this.buffer, this.at) ? null : this.corrupt(position);
+  }
+
+  /** Returns the CRC-32C of a range that is in memory, without copying one that spans blocks. */
+  private checksum(position: number, sizeBytes: number): number {
+    const at = position - this.bufferPosition;
+    if (this.isInBuffer(position, sizeBytes)) return crc32c(this.buffer, at, at + sizeBytes);
+    return this.slices(position, sizeBytes).reduce((sum, it) => crc32c(it, 0, it.length, sum), 0);
   }
 
   /** Returns null if a range of the file is in memory, and otherwise starts loading it. */
@@ -240,8 +246,10 @@ export class SegmentObjects {
     const position = block * this.blockBytes;
     const size = Math.min(this.blockBytes, this.sizeBytes - position);
     const { chunkPositions } = this.manifest;
+    // A segment's last block is not pooled, because the pool would round up its size.
+    const isReusable = size === BLOCK_BYTES;
     if (chunkPositions === null)
-      return { key, range: { position, size }, decode: (bytes) => bytes };
+      return { key, range: { position, size }, decode: (bytes) => bytes, isReusable };
     const range = {
       position: chunkPositions[block]!,
       size: chunkPositions[block + 1]! - chunkPositions[block]!,

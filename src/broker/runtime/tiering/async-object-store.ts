@@ -63,7 +63,7 @@ export class AsyncObjectStore implements ObjectStore {
     }
     const delayMs = this.faults?.onStoreRequest() ?? 0;
     if (delayMs > 0) await new Promise((resolve) => setTimeout(resolve, delayMs).unref());
-    if (request.kind === 'get') return backend.get(request.key, request.range);
+    if (request.kind === 'get') return backend.get(request.key, request.range, request.target);
     if (request.kind === 'put') await backend.put(request.key, this.contentOf(request.source));
     else await backend.delete(request.key);
     return NO_BYTES;

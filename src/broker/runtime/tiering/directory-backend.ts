@@ -44,14 +44,14 @@ export class DirectoryBackend implements StoreBackend {
     await access(this.root, constants.W_OK);
   }
 
-  get(key: string, range: ByteRange | null): Promise<Buffer> {
+  get(key: string, range: ByteRange | null, target?: Buffer): Promise<Buffer> {
     return this.reads.run(async () => {
       const file = await open(this.pathOf(key));
       try {
         if (range === null) return await file.readFile();
-        const target = Buffer.allocUnsafe(range.size);
-        const { bytesRead } = await file.read(target, 0, range.size, range.position);
-        return target.subarray(0, bytesRead);
+        const bytes = target ?? Buffer.allocUnsafe(range.size);
+        const { bytesRead } = await file.read(bytes, 0, range.size, range.position);
+        return bytes.subarray(0, bytesRead);
       } finally {
         await file.close();
       }

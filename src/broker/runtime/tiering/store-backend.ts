@@ -12,7 +12,8 @@ export type Content = {
 export interface StoreBackend {
   /** Rejects if the bucket or directory does not exist. */
   check(): Promise<void>;
-  get(key: string, range: ByteRange | null): Promise<Buffer>;
+  /** `target` is a buffer of the range's size, which the backend may use for the result. */
+  get(key: string, range: ByteRange | null, target?: Buffer): Promise<Buffer>;
   put(key: string, content: Content): Promise<void>;
   /** Reads a whole object, or returns null if it does not exist. */
   find(key: string): Promise<Buffer | null>;
