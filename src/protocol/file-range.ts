@@ -1,6 +1,6 @@
 /** Bytes of a response that stay in a file until the transport sends them (Kafka's FileRecords). */
 
-/** An open file. Files are compared by object identity, because the system reuses the handle of a closed file. */
+/** A file, whose handle is negative while it is closed. Files are compared by identity, because the system reuses handles. */
 export type RangeFile = { readonly handle: number };
 
 export class FileRange {

@@ -44,6 +44,10 @@ export class SimSendfile implements Sendfile {
     return this.prng.chance(0.5) ? false : null;
   }
 
+  prefetch(): void {
+    // The simulated disk has no page cache to fill.
+  }
+
   send(connectionId: number, chunks: readonly Chunk[]): void {
     const connection = this.net.connections.get(connectionId);
     if (connection === undefined) return;

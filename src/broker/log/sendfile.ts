@@ -25,6 +25,8 @@ export interface Sendfile {
     sizeBytes: number,
     mayEstimate?: boolean,
   ): boolean | null;
+  /** Advises that the bytes will be read soon, so that the system can load them into the page cache. The file may be closed. */
+  prefetch(file: RangeFile, positionBytes: number, sizeBytes: number): void;
   /** Like `Transport.send`, and in order with it. The files must stay open while `holds` returns true. */
   send(connectionId: number, chunks: readonly Chunk[]): void;
   /** Returns whether a range of the file is queued on any connection. */

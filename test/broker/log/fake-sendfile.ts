@@ -13,6 +13,10 @@ export class FakeSendfile implements Sendfile {
   prepare = (): boolean => true;
   isCached = (_file: RangeFile, at: number, sizeBytes: number): boolean =>
     this.coldPositionBytes < at || this.coldPositionBytes >= at + sizeBytes;
+  readonly prefetched: { file: RangeFile; startBytes: number; endBytes: number }[] = [];
+  prefetch = (file: RangeFile, startBytes: number, sizeBytes: number): void => {
+    this.prefetched.push({ file, startBytes, endBytes: startBytes + sizeBytes });
+  };
   send = (): void => {};
   holds = (file: RangeFile): boolean => this.queued.has(file);
   revoke = (file: RangeFile): void => this.onRevoke(file);

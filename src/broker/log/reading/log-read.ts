@@ -102,7 +102,7 @@ function readCold(
     if (kept !== undefined) {
       if (purpose === 'keep') kept.wasHandedOut = true;
       const read = sliceBatches(log, kept, offset, sizeBytesMax, endOffset, atLeastOne);
-      if (read.kind === 'data') coldReads.onServed(kept, offset, read.nextOffset);
+      if (read.kind === 'data') onServed(log, kept, read, purpose);
       return read;
     }
     if (purpose === 'sendWhatIsHere') break;
@@ -142,6 +142,20 @@ function readCold(
     return { kind: 'pending', readId };
   }
   return emptyRead(offset);
+}
+
+function onServed(
+  log: LogState,
+  kept: ColdRead,
+  read: LogRead & { kind: 'data' },
+  purpose: ReadPurpose,
+): void {
+  const { coldReads, readAhead } = log.store;
+  coldReads.onServed(kept, read.firstOffset, read.nextOffset);
+  if (purpose === 'keep' || read.sizeBytes === 0) return;
+  const { file, writtenBytes } = kept.segment;
+  const startBytes = kept.positionBytes + read.chunks[0]!.byteOffset - kept.buffer.byteOffset;
+  readAhead?.onRead(file, startBytes, startBytes + read.sizeBytes, writtenBytes);
 }
 
 function tryRead(

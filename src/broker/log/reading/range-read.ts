@@ -137,6 +137,7 @@ class RangeSearch {
     if (sizeBytes < sizeBytesMin) return null;
     if (sendfile.isCached(file, startBytes, sizeBytes, isForCopies) === false) return null;
     const range = this.lentFiles.lend(file, startBytes, endBytes);
+    this.log.store.readAhead?.onRead(file, startBytes, endBytes, this.segment.writtenBytes);
     return { kind: 'range', range, sizeBytes, nextOffset };
   }
 

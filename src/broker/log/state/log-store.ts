@@ -13,6 +13,7 @@ import type { Prng } from '../../../base/prng.ts';
 import type { Uuid } from '../../../base/uuid.ts';
 import { ColdReads, type ReadLog } from '../cache/cold-reads.ts';
 import { LentFiles } from '../cache/lent-files.ts';
+import { ReadAhead } from '../cache/read-ahead.ts';
 import { Tail } from '../cache/tail.ts';
 import type { Disk, DiskCompletion } from '../disk.ts';
 import { FilePool } from '../file-pool.ts';
@@ -100,6 +101,7 @@ export class LogStore {
   readonly coldReads: ColdReads;
   /** Null if records are always copied. */
   readonly lentFiles: LentFiles | null;
+  readonly readAhead: ReadAhead | null;
   readonly producerAppend: ProducerAppend;
   readonly logger: BrokerLogger;
   readonly prng: Prng;
@@ -190,6 +192,7 @@ export class LogStore {
     this.coldReads = new ColdReads(disk, this.files, coldReadBytesMax, isHeld);
     this.lentFiles =
       sendfile === undefined ? null : new LentFiles(sendfile, this.files, openFilesMax);
+    this.readAhead = sendfile === undefined ? null : new ReadAhead(sendfile);
     this.producerAppend = new ProducerAppend();
     this.logger = logger;
     this.prng = prng;

@@ -4,6 +4,7 @@
  * It loads koffi's prebuilt package for the platform directly. The `koffi` package adds only a loader, C++ sources and an
  * install script, which some package managers refuse to run without approval.
  */
+import { closeSync, openSync } from 'node:fs';
 import { loadPackage } from '../../../base/load-package.ts';
 
 export type LinuxCalls = {
@@ -11,10 +12,21 @@ export type LinuxCalls = {
   sendfile(socket: number, file: number, positionBytes: number, sizeBytes: number): number;
   /** Returns whether all the bytes are in the page cache, or null if the kernel refuses cachestat(2) (Linux 6.5). */
   isCached(file: number, positionBytes: number, sizeBytes: number): boolean | null;
+  /**
+   * Reads the bytes into the page cache in the thread pool, and resolves when they have arrived or the read has failed. It
+   * changes no file and no file position, so it is harmless if the descriptor is closed and reused meanwhile.
+   */
+  load(file: number, positionBytes: number, sizeBytes: number): Promise<void>;
+};
+
+type NativeFunction = {
+  (...args: unknown[]): number;
+  /** Calls the function in the thread pool. The last argument is a callback. */
+  async(...args: unknown[]): void;
 };
 
 type Koffi = {
-  load(library: null): { func(prototype: string): (...args: unknown[]) => number };
+  load(library: null): { func(prototype: string): NativeFunction };
   errno(): number;
 };
 
@@ -52,6 +64,18 @@ export function loadLinuxCalls(): LinuxCalls {
       if (syscall(SYS_CACHESTAT, file, range, counts, 0) !== 0) return null;
       const endPage = Math.ceil((positionBytes + sizeBytes) / pageBytes);
       return Number(counts[0]) >= endPage - Math.floor(positionBytes / pageBytes);
+    },
+    // A transfer to /dev/null copies nothing, and unlike posix_fadvise it waits for the disk.
+    async load(file, positionBytes, sizeBytes) {
+      const position = BigUint64Array.of(BigInt(positionBytes));
+      let sink = -1;
+      try {
+        sink = openSync('/dev/null', 'r+');
+        await new Promise((resolve) => sendfile.async(sink, file, position, sizeBytes, resolve));
+      } catch {
+        // The fetch reads the bytes itself.
+      }
+      if (sink >= 0) closeSync(sink);
     },
   };
 }

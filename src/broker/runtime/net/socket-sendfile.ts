@@ -13,6 +13,7 @@ import { processDescriptors } from '../descriptor-budget.ts';
 import { fileDescriptorOf } from '../disk/linked-files.ts';
 import { ReadLatencyTracker } from '../disk/read-latency-tracker.ts';
 import type { LinuxCalls } from './linux-calls.ts';
+import { PrefetchQueue } from './prefetch-queue.ts';
 import { descriptorOf, isEncrypted, type RangeSender } from './send-queue.ts';
 import type { ServerConnection } from './server-connection.ts';
 
@@ -49,6 +50,7 @@ export class SocketSendfile implements Sendfile, RangeSender {
   /** The durations of transfers and reads, which wait for the disk if the bytes are not in the page cache. */
   private readonly latency: ReadLatencyTracker = new ReadLatencyTracker();
   private calls: LinuxCalls | null = null;
+  private prefetches: PrefetchQueue | null = null;
   private isUnavailable: boolean;
   private copiedBytes = 0;
   /** The pieces that `read` has not reported to `latency` yet. */
@@ -96,16 +98,23 @@ export class SocketSendfile implements Sendfile, RangeSender {
 
   /** If the kernel cannot tell, slow transfers show that the page cache is cold. */
   isCached(
-    { handle }: RangeFile,
+    file: RangeFile,
     positionBytes: number,
     sizeBytes: number,
     mayEstimate = true,
   ): boolean | null {
+    if (this.prefetches?.isLoading(file, positionBytes, sizeBytes) === true) return false;
     const isCached =
-      this.calls?.isCached(fileDescriptorOf(handle), positionBytes, sizeBytes) ?? null;
+      this.calls?.isCached(fileDescriptorOf(file.handle), positionBytes, sizeBytes) ?? null;
     if (isCached !== null || !mayEstimate || this.latency.isFast) return isCached;
     this.latency.onReadInPool();
     return false;
+  }
+
+  prefetch(file: RangeFile, positionBytes: number, sizeBytes: number): void {
+    if (!this.prepare(sizeBytes)) return;
+    this.prefetches ??= new PrefetchQueue(this.calls!);
+    this.prefetches.add(file, positionBytes, sizeBytes);
   }
 
   send(connectionId: number, chunks: readonly Chunk[]): void {

@@ -44,6 +44,8 @@ const CONTENT = randomBytes(12 * MIB);
 const ID = 7;
 const KEYSTORES = fileURLToPath(new URL('../../../fixtures/keystores', import.meta.url));
 
+const refuseLoad = () => expect.fail('read ahead');
+
 function newDirectory(): string {
   const directory = mkdtempSync(join(tmpdir(), 'odradek-sendfile-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
@@ -213,7 +215,7 @@ describe('a disk that makes sendfile wait', () => {
   /** Returns what the port reports about the page cache before a slow transfer, and for the reads after it. */
   function reportsAround(isCached: boolean | null): (boolean | null)[] {
     const file = { handle: 0 };
-    const calls = { sendfile: waitForDisk, isCached: () => isCached };
+    const calls = { sendfile: waitForDisk, isCached: () => isCached, load: refuseLoad };
     const sendfile = new SocketSendfile(new Map(), new CapturingLogger(), () => calls, readFile);
     sendfile.prepare(CONTENT.length);
     const before = sendfile.isCached(file, 0, MIB);
@@ -227,7 +229,11 @@ describe('a disk that makes sendfile wait', () => {
 
   it('slow reads for TLS connections have the same effect, once they add up to a megabyte', () => {
     const file = { handle: 0 };
-    const calls = { sendfile: () => expect.fail('transferred'), isCached: () => null };
+    const calls = {
+      sendfile: () => expect.fail('transferred'),
+      isCached: () => null,
+      load: refuseLoad,
+    };
     const read = () => waitForDisk() / 2;
     const sendfile = new SocketSendfile(new Map(), new CapturingLogger(), () => calls, read);
     sendfile.prepare(CONTENT.length);
@@ -313,7 +319,11 @@ if (HAS_LINUX_CALLS) {
     });
 
     it('a range is copied if the file system refuses the call', async () => {
-      const calls = { sendfile: () => -constants.errno.EINVAL, isCached: () => null };
+      const calls = {
+        sendfile: () => -constants.errno.EINVAL,
+        isCached: () => null,
+        load: refuseLoad,
+      };
       const { file, connection, sendfile, logger, receive } = await serve(() => calls);
       sendfile.send(ID, [new FileRange(file, 1, MIB)]);
       expect(sendfile.accepts(ID)).toBe(false);
