@@ -15,7 +15,7 @@ beforeAll(async () => {
   client = new Client(broker);
   const place = ['-b', broker.bootstrapServers];
   for (const words of [
-    ['produce', 'jobs', 'a', 'b', 'c'],
+    ['produce', 'jobs', 'a'],
     ['groups', 'reset-offsets', 'g', '--share', '--topic', 'jobs', '--to-earliest', '--execute'],
   ]) {
     await runCommand([], [], () => newProgram().parseAsync([...words, ...place], { from: 'user' }));

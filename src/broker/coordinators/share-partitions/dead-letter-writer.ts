@@ -21,13 +21,12 @@ import { ProtocolError } from '../../../protocol/protocol-error.ts';
 import { validateBatch } from '../../../protocol/records/validate-batch.ts';
 import { ValidationResult } from '../../../protocol/records/validation-result.ts';
 import type { ControllerChannel } from '../../controller/controller-channel.ts';
-import type { OffsetRange } from '../../core/share-partition/acquire.ts';
 import {
   buildDeadLetters,
   type DeadLetterBatch,
   originalsOf,
 } from '../../core/share-partition/dead-letter-batch.ts';
-import type { InFlightRange } from '../../core/share-partition/deliveries.ts';
+import type { InFlightRange, OffsetRange } from '../../core/share-partition/deliveries.ts';
 import { dueDeadLetters } from '../../core/share-partition/share-partition.ts';
 import type { Log } from '../../log/log.ts';
 import type { LogRead } from '../../log/reading/log-read.ts';

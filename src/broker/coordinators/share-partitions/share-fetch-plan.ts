@@ -6,6 +6,7 @@ import type {
   ShareFetchResponsePartitionData,
 } from '../../../protocol/generated/share-fetch.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import type { OffsetRange } from '../../core/share-partition/deliveries.ts';
 import type { Partition } from '../../replication/partition.ts';
 
 /** The result of the acknowledgements for one partition. */
@@ -13,6 +14,8 @@ export type AcknowledgeOutcome = {
   readonly errorCode: ErrorCode;
   readonly errorMessage: string | null;
 };
+
+export const NOTHING_RELEASED: ShareFetchPlan['released'] = new Map();
 
 export type AcknowledgedPartition = {
   readonly topicId: Uuid;
@@ -38,6 +41,8 @@ export type ShareFetchPlan = {
   readonly refused: readonly ReadSharePartition[];
   /** The results of the acknowledgements in the request. */
   readonly acknowledged: readonly AcknowledgedPartition[];
+  /** The records that the request itself has released. It acquires them again only if it finds no others. */
+  readonly released: ReadonlyMap<Partition, readonly OffsetRange[]>;
   /** Whether the request waits for a disk read. */
   readonly isReading: boolean;
 };

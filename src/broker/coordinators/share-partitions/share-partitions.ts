@@ -6,12 +6,13 @@ import { DeadlineHeap } from '../../../base/collections/deadline-heap.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { MetadataImageView } from '../../core/metadata/image.ts';
 import { type AcknowledgementBatch, acknowledge } from '../../core/share-partition/acknowledge.ts';
-import type { OffsetRange } from '../../core/share-partition/acquire.ts';
+import type { OffsetRange } from '../../core/share-partition/deliveries.ts';
 import {
   archiveDeadLetters,
   complete,
   expireLocks,
   type Freed,
+  fetchOffset,
   moveStart,
   releaseMember,
 } from '../../core/share-partition/share-partition.ts';
@@ -313,10 +314,20 @@ export class SharePartitions implements Coordinator, DeadLetterOwner {
     this.waiting.notePlaces(note);
   }
 
-  /** Advances the share-partition start offset (SPSO) to the log start offset, if that is higher. */
-  followLog(entry: SharePartitionEntry): void {
-    const { log } = entry.partition;
-    if (entry.state !== null && log !== null) moveStart(entry.state, log.logStartOffset);
+  /**
+   * Advances the share-partition start offset (SPSO) to the log start offset if the next record to deliver has been
+   * deleted. Returns whether it did.
+   */
+  followLog(
+    { state, groupId, partition }: SharePartitionEntry,
+    withheld?: readonly OffsetRange[],
+  ): boolean {
+    if (state === null || partition.log === null) return false;
+    const { logStartOffset } = partition.log;
+    if (state.startOffset >= logStartOffset) return false;
+    const offset = fetchOffset(state, this.settingsOf(groupId), withheld) ?? state.startOffset;
+    if (offset < logStartOffset) moveStart(state, logStartOffset);
+    return offset < logStartOffset && state.startOffset >= logStartOffset;
   }
 
   private load(entry: SharePartitionEntry, result: ShareStateResult, isNew: boolean): void {

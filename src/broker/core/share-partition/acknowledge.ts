@@ -2,8 +2,13 @@
 import { AcknowledgeType } from '../../../protocol/acknowledge-type.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { StateBatch } from '../share-state/state-batches.ts';
-import type { OffsetRange } from './acquire.ts';
-import { changeRanges, DeliveryState, type InFlightRange, stateBatchesOf } from './deliveries.ts';
+import {
+  changeRanges,
+  DeliveryState,
+  type InFlightRange,
+  type OffsetRange,
+  stateBatchesOf,
+} from './deliveries.ts';
 import {
   released,
   type SharePartitionConfig,
@@ -38,15 +43,12 @@ export function acknowledge(
   nowMs: number,
 ): Acknowledged {
   const transitionId = partition.nextTransitionId++;
+  const { startOffset, nextOffset } = partition;
   // Ignore ranges below the start offset: their records have been deleted or completed in the meantime.
-  const ranges = batches
-    .flatMap((batch) => [...rangesOf(batch)])
-    .filter(({ lastOffset }) => lastOffset >= partition.startOffset);
-  const { lastOffset = -1 } = ranges.at(-1) ?? {};
-  if (lastOffset >= partition.nextOffset) {
-    const message = 'The last offset in request is past acquired records.';
-    return refused(ErrorCode.INVALID_REQUEST, message);
-  }
+  const current = batches.filter(({ lastOffset }) => lastOffset >= startOffset);
+  const ranges = current
+    .filter(({ lastOffset }) => lastOffset < nextOffset)
+    .flatMap((batch) => [...rangesOf(batch)]);
   let refusal: Refusal | null = null;
   const noted: InFlightRange[] = [];
   const runs = changeRanges(partition.runs, ranges, (run, { type }) => {
@@ -57,6 +59,11 @@ export function acknowledge(
     return next;
   });
   if (refusal !== null) return refusal;
+  if (current.some(({ lastOffset }) => lastOffset >= nextOffset)) {
+    return runs.length === 0
+      ? refused(ErrorCode.INVALID_RECORD_STATE, 'No record of the partition is in flight.')
+      : refused(ErrorCode.INVALID_REQUEST, 'The last offset in request is past acquired records.');
+  }
   partition.runs = runs;
   return { kind: 'noted', transitionId, stateBatches: stateBatchesOf(noted) };
 }

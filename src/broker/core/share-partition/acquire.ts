@@ -3,19 +3,23 @@ import { assert } from '../../../base/assert.ts';
 import {
   addInFlightRange,
   changeRanges,
+  countOf,
   DeliveryState,
   type InFlightRange,
   isAcquirable,
+  NO_BATCH,
+  type OffsetRange,
+  withholding,
 } from './deliveries.ts';
 import {
   archived,
   archiveMissing,
   dropDone,
+  FREE,
   type SharePartitionConfig,
   type SharePartitionState,
 } from './share-partition.ts';
 
-export type OffsetRange = { readonly firstOffset: number; readonly lastOffset: number };
 export type AcquiredRecords = OffsetRange & { readonly deliveryCount: number };
 
 export type Acquisition = {
@@ -34,6 +38,8 @@ export type Acquisition = {
   readonly fetched: readonly OffsetRange[];
   /** The fetched batches that belong to aborted transactions. Empty with `read_uncommitted`. */
   readonly aborted: readonly OffsetRange[];
+  /** The available records that this acquisition passes over, sorted and disjoint. */
+  readonly withheld?: readonly OffsetRange[];
 };
 
 /**
@@ -55,9 +61,10 @@ export function acquire(
   if (fetchOffset < first.firstOffset) {
     archiveMissing(partition, fetchOffset, first.firstOffset - 1);
   }
-  const taking = new RecordAcquirer(partition, config, acquisition, nowMs);
+  const taking = new RecordAcquirer(partition, config, acquisition);
   taking.takeKnown(Math.max(first.firstOffset, partition.startOffset), last.lastOffset);
   taking.takeNew(first.firstOffset, last.lastOffset);
+  taking.lock(nowMs + config.lockMs);
   return aborted.length === 0
     ? taking.acquired
     : withoutAborted(partition, taking.acquired, aborted);
@@ -80,32 +87,63 @@ export function countAcquirable(
   return count;
 }
 
+/** Chooses the records to acquire, in ascending order, and then locks them. */
 class RecordAcquirer {
   readonly acquired: AcquiredRecords[] = [];
   private readonly partition: SharePartitionState;
   private readonly config: SharePartitionConfig;
   private readonly acquisition: Acquisition;
-  private readonly lockedUntilMs: number;
   private remaining: number;
 
   constructor(
     partition: SharePartitionState,
     config: SharePartitionConfig,
     acquisition: Acquisition,
-    nowMs: number,
   ) {
     this.partition = partition;
     this.config = config;
     this.acquisition = acquisition;
-    this.lockedUntilMs = nowMs + config.lockMs;
     this.remaining = acquisition.recordsMax;
   }
 
-  /** Acquires records that were delivered before and have become available again. */
+  /** Takes the available records that are in flight. */
   takeKnown(firstOffset: number, lastOffset: number): void {
-    this.findKnown(firstOffset, lastOffset);
-    const { partition, acquisition, lockedUntilMs } = this;
-    const { memberId } = acquisition;
+    const { partition, acquisition } = this;
+    const runs = withholding(partition.runs, acquisition.withheld ?? []);
+    for (const available of availableByBatch(runs, firstOffset, lastOffset)) {
+      if (this.remaining <= 0) return;
+      if (available[0]!.batchOffset !== NO_BATCH) {
+        this.takeFromBatch(available);
+        continue;
+      }
+      for (const gap of available) {
+        const batches = this.takeFirstTime(gap.firstOffset, gap.lastOffset, this.remaining);
+        partition.runs = changeRanges(partition.runs, batches, (_, batch) => batch);
+      }
+    }
+  }
+
+  takeNew(fetchedFrom: number, fetchedTo: number): void {
+    const { partition, config } = this;
+    const { startOffset, nextOffset } = partition;
+    const from = Math.max(nextOffset, fetchedFrom);
+    const room = Math.min(this.remaining, config.inFlightMax - (nextOffset - startOffset));
+    const batches = this.takeFirstTime(from, fetchedTo, room);
+    if (batches.length === 0) return;
+    const runs = [...partition.runs];
+    // If compaction has left a gap before the fetched records, archive the gap, or move the start offset past it.
+    if (from > nextOffset && runs.length > 0) {
+      addInFlightRange(runs, archived(newBatch(nextOffset, from - 1)));
+    } else if (from > nextOffset) {
+      partition.startOffset = from;
+    }
+    partition.runs = runs.concat(batches);
+    partition.nextOffset = batches.at(-1)!.lastOffset + 1;
+  }
+
+  lock(lockedUntilMs: number): void {
+    const { partition } = this;
+    const { memberId } = this.acquisition;
     partition.runs = changeRanges(partition.runs, this.acquired, (run, { deliveryCount }) => {
       assert(isAcquirable(run), 'only available records are acquired');
       assert(deliveryCount === run.deliveryCount + 1, 'an acquisition counts as one delivery');
@@ -113,102 +151,93 @@ class RecordAcquirer {
     });
   }
 
-  private findKnown(firstOffset: number, lastOffset: number): void {
-    for (const run of this.partition.runs) {
-      if (this.remaining <= 0 || run.firstOffset > lastOffset) return;
-      if (!isAcquirable(run) || run.lastOffset < firstOffset) continue;
-      const from = Math.max(run.firstOffset, firstOffset);
-      const together = redeliveryRecordsMax(run, this.config.deliveryCountMax);
-      // These records have failed repeatedly, so do not add them to records already acquired. They are delivered
-      // separately, so that a poison record cannot make other records fail.
-      if (together < Infinity && this.acquired.length > 0) {
-        this.remaining = 0;
-        return;
-      }
-      const to = this.endFor(from, Math.min(run.lastOffset, lastOffset));
-      const count = Math.min(to - from + 1, together);
-      const deliveryCount = run.deliveryCount + 1;
-      this.acquired.push({ firstOffset: from, lastOffset: from + count - 1, deliveryCount });
-      this.remaining -= count;
-      if (together < Infinity) this.remaining = 0;
+  /**
+   * Takes the available records of one in-flight batch. Records that have failed repeatedly are delivered separately, so
+   * that a poison record cannot make other records fail: from half the delivery count limit on, their number halves with
+   * each attempt, and on the last attempt each record is delivered alone.
+   */
+  private takeFromBatch(available: readonly InFlightRange[]): void {
+    const { deliveryCountMax } = this.config;
+    const limit = Math.max(REDELIVERY_THROTTLE_ATTEMPTS_MIN, Math.ceil(deliveryCountMax / 2));
+    const failing = available.find(({ deliveryCount }) => deliveryCount >= limit);
+    let left = this.acquisition.isStrict ? this.remaining : Infinity;
+    if (failing !== undefined) {
+      const fraction = Math.max(1, failing.batchRecords >> (failing.deliveryCount - limit + 1));
+      left = this.acquired.length > 0 ? 0 : Math.min(left, fraction);
     }
+    for (const run of available) {
+      const isLastAttempt =
+        deliveryCountMax > REDELIVERY_THROTTLE_ATTEMPTS_MIN &&
+        run.deliveryCount >= deliveryCountMax - 1;
+      if (isLastAttempt) left = this.acquired.length > 0 ? 0 : 1;
+      if (left <= 0) break;
+      left -= this.take(run, left);
+    }
+    if (failing !== undefined) this.remaining = 0;
   }
 
   /**
-   * Returns the last offset to acquire between `from` and `to`: where the record limit is reached, rounded up to the
-   * end of a batch unless the limit is strict.
+   * Takes about `recordsMax` records that have never been delivered, and returns the in-flight batches that they form.
+   * These end with a batch of the log, of which a strict limit leaves the rest available.
    */
-  private endFor(from: number, to: number): number {
-    const wanted = from + this.remaining - 1;
-    if (wanted >= to) return to;
-    const { isStrict, fetched } = this.acquisition;
-    return isStrict ? wanted : Math.min(to, endOfBatch(fetched, wanted));
-  }
-
-  takeNew(fetchedFrom: number, fetchedTo: number): void {
-    const { partition, config, acquisition } = this;
-    const { startOffset, nextOffset } = partition;
-    const from = Math.max(nextOffset, fetchedFrom);
-    const room = Math.min(this.remaining, config.inFlightMax - (nextOffset - startOffset));
-    if (room <= 0 || from > fetchedTo) return;
-    const wanted = Math.min(fetchedTo, from + room - 1);
-    const to = acquisition.isStrict ? wanted : endOfBatch(acquisition.fetched, wanted);
-    const runs = [...partition.runs];
-    // If compaction has left a gap before the fetched records, archive the gap, or move the start offset past it.
-    if (from > nextOffset && runs.length > 0) {
-      addInFlightRange(runs, archived(this.newRun(nextOffset, from - 1)));
-    } else if (from > nextOffset) {
-      partition.startOffset = from;
-    }
-    for (const { firstOffset, lastOffset } of this.cut(from, to)) {
-      runs.push(this.newRun(firstOffset, lastOffset));
-      this.acquired.push({ firstOffset, lastOffset, deliveryCount: 1 });
-    }
-    partition.runs = runs;
-    partition.nextOffset = to + 1;
-  }
-
-  private newRun(firstOffset: number, lastOffset: number): InFlightRange {
-    return {
-      firstOffset,
-      lastOffset,
-      state: DeliveryState.ACQUIRED,
-      deliveryCount: 1,
-      memberId: this.acquisition.memberId,
-      lockedUntilMs: this.lockedUntilMs,
-      transition: null,
-      batchRecords: lastOffset - firstOffset + 1,
-      isRejected: false,
-    };
-  }
-
-  private *cut(from: number, to: number): Generator<OffsetRange> {
+  private takeFirstTime(from: number, to: number, recordsMax: number): InFlightRange[] {
+    if (recordsMax <= 0 || from > to) return [];
     const { isStrict, batchRecords, fetched } = this.acquisition;
+    const lastOffset = Math.min(to, endOfBatch(fetched, from + recordsMax - 1));
+    const batches: InFlightRange[] = [];
     let firstOffset = from;
     for (const batch of isStrict ? [] : fetched) {
-      if (batch.firstOffset > to) break;
+      if (batch.firstOffset > lastOffset) break;
       if (batch.firstOffset - firstOffset < Math.max(1, batchRecords)) continue;
-      yield { firstOffset, lastOffset: batch.firstOffset - 1 };
+      batches.push(newBatch(firstOffset, batch.firstOffset - 1));
       firstOffset = batch.firstOffset;
     }
-    yield { firstOffset, lastOffset: to };
+    batches.push(newBatch(firstOffset, lastOffset));
+    for (const batch of batches) this.take(batch, isStrict ? recordsMax : Infinity);
+    return batches;
+  }
+
+  /** Returns the number of records that it has taken. */
+  private take(run: InFlightRange, countMax: number): number {
+    const { firstOffset } = run;
+    const count = Math.min(countOf(run), countMax);
+    const lastOffset = firstOffset + count - 1;
+    this.acquired.push({ firstOffset, lastOffset, deliveryCount: run.deliveryCount + 1 });
+    this.remaining -= count;
+    return count;
   }
 }
 
-/**
- * Returns the maximum number of records from this offset range that may be redelivered together. It is `Infinity` until
- * the delivery count reaches half its limit. It then halves with each attempt, and on the last attempt each record is
- * delivered alone.
- */
-function redeliveryRecordsMax(
-  { deliveryCount, batchRecords }: InFlightRange,
-  deliveryCountMax: number,
-): number {
-  const limit = Math.max(REDELIVERY_THROTTLE_ATTEMPTS_MIN, Math.ceil(deliveryCountMax / 2));
-  if (deliveryCount < limit) return Infinity;
-  if (deliveryCountMax > REDELIVERY_THROTTLE_ATTEMPTS_MIN && deliveryCount >= deliveryCountMax - 1)
-    return 1;
-  return Math.max(1, batchRecords >> (deliveryCount - limit + 1));
+function newBatch(firstOffset: number, lastOffset: number): InFlightRange {
+  return {
+    firstOffset,
+    lastOffset,
+    state: DeliveryState.AVAILABLE,
+    deliveryCount: 0,
+    batchOffset: firstOffset,
+    batchRecords: lastOffset - firstOffset + 1,
+    ...FREE,
+  };
+}
+
+/** Yields the acquirable records between two offsets, one in-flight batch at a time. */
+function* availableByBatch(
+  runs: readonly InFlightRange[],
+  from: number,
+  to: number,
+): Generator<InFlightRange[]> {
+  let batch: InFlightRange[] = [];
+  for (const run of runs) {
+    if (run.firstOffset > to) break;
+    if (!isAcquirable(run) || run.lastOffset < from) continue;
+    if (batch.length > 0 && batch[0]!.batchOffset !== run.batchOffset) {
+      yield batch;
+      batch = [];
+    }
+    const firstOffset = Math.max(run.firstOffset, from);
+    batch.push({ ...run, firstOffset, lastOffset: Math.min(run.lastOffset, to) });
+  }
+  if (batch.length > 0) yield batch;
 }
 
 function endOfBatch(batches: readonly OffsetRange[], offset: number): number {

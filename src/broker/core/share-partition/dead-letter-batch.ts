@@ -10,8 +10,7 @@ import {
 } from '../../../protocol/records/record-batch.ts';
 import { RecordBatchBuilder } from '../../../protocol/records/record-batch-builder.ts';
 import { RecordCursor, type RecordHeader } from '../../../protocol/records/record-cursor.ts';
-import type { OffsetRange } from './acquire.ts';
-import type { InFlightRange } from './deliveries.ts';
+import type { InFlightRange, OffsetRange } from './deliveries.ts';
 
 export type SourceRecord = {
   readonly offset: number;

@@ -23,6 +23,9 @@ export type Transition = {
   readonly lockedUntilMs: number;
 };
 
+/** The `batchOffset` of records that have never been acquired, such as those between two persisted state batches. */
+export const NO_BATCH = -1;
+
 export type InFlightRange = {
   readonly firstOffset: number;
   /** The last offset of this range of records, inclusive. */
@@ -35,9 +38,11 @@ export type InFlightRange = {
   readonly lockedUntilMs: number;
   /** The state change that is being persisted, or null if there is none. */
   readonly transition: Transition | null;
+  /** The first offset of the in-flight batch, in which these records were first acquired or were loaded, or NO_BATCH. */
+  readonly batchOffset: number;
   /**
-   * The number of records in the batch in which these records were first delivered. After repeated failures, they are
-   * redelivered in ever smaller fractions of this size.
+   * The number of records in that batch. A batch is redelivered as a whole and, after repeated failures, in ever smaller
+   * fractions of this size.
    */
   readonly batchRecords: number;
   /** Whether the records are archiving because a member rejected them. This is not persisted. */
@@ -61,7 +66,16 @@ export function isAcquirable({ state, transition }: InFlightRange): boolean {
   return state === DeliveryState.AVAILABLE && transition === null;
 }
 
-type OffsetRange = { readonly firstOffset: number; readonly lastOffset: number };
+export type OffsetRange = { readonly firstOffset: number; readonly lastOffset: number };
+
+/** Returns `runs` as a fetch sees them that may not acquire `withheld`, which must be sorted and disjoint. */
+export function withholding(
+  runs: readonly InFlightRange[],
+  withheld: readonly OffsetRange[],
+): readonly InFlightRange[] {
+  if (withheld.length === 0) return runs;
+  return changeRanges(runs, withheld, (run) => ({ ...run, state: DeliveryState.ACQUIRED }));
+}
 
 /**
  * Returns a copy of `runs` (offset ranges with one delivery state each) in which `change` is applied to the offsets
@@ -110,7 +124,7 @@ function isSame(a: InFlightRange, b: InFlightRange): boolean {
     a.memberId === b.memberId &&
     a.lockedUntilMs === b.lockedUntilMs &&
     a.transition === b.transition &&
-    a.batchRecords === b.batchRecords &&
+    (isDone(a) || (a.batchOffset === b.batchOffset && a.batchRecords === b.batchRecords)) &&
     a.isRejected === b.isRejected
   );
 }

@@ -24,8 +24,11 @@ import {
   type InFlightRange,
   isAcquirable,
   isDone,
+  NO_BATCH,
+  type OffsetRange,
   stateBatchesOf,
   type Transition,
+  withholding,
 } from './deliveries.ts';
 
 export type SharePartitionConfig = {
@@ -42,7 +45,7 @@ export type SharePartitionConfig = {
 
 export type SharePartitionState = {
   startOffset: number;
-  /** The first offset that has never been delivered. */
+  /** The offset after the last in-flight batch. No record from here on has been delivered. */
   nextOffset: number;
   runs: readonly InFlightRange[];
   nextTransitionId: number;
@@ -70,6 +73,7 @@ export function newSharePartition(
     lastOffset: number,
     state: DeliveryState,
     count: number,
+    batchOffset = firstOffset,
   ): void => {
     const batchRecords = lastOffset - firstOffset + 1;
     addInFlightRange(runs, {
@@ -77,6 +81,7 @@ export function newSharePartition(
       lastOffset,
       state,
       deliveryCount: count,
+      batchOffset,
       batchRecords,
       ...FREE,
     });
@@ -84,7 +89,8 @@ export function newSharePartition(
   for (const batch of combineBatches([], stateBatches, startOffset)) {
     const { firstOffset, lastOffset, deliveryState, deliveryCount } = batch;
     // Offsets in a gap between the persisted state batches were never acknowledged, so they are available for delivery.
-    if (firstOffset > nextOffset) add(nextOffset, firstOffset - 1, DeliveryState.AVAILABLE, 0);
+    if (firstOffset > nextOffset)
+      add(nextOffset, firstOffset - 1, DeliveryState.AVAILABLE, 0, NO_BATCH);
     // No acquisition lock survives a reload, so records in any other state are available too.
     const isKept =
       deliveryState === DeliveryState.ACKNOWLEDGED ||
@@ -98,12 +104,14 @@ export function newSharePartition(
   return partition;
 }
 
-const FREE = {
-  memberId: '',
-  lockedUntilMs: Infinity,
-  transition: null,
-  isRejected: false,
-} as const;
+/** The fields of records that no member holds. */
+export const FREE: Pick<InFlightRange, 'memberId' | 'lockedUntilMs' | 'transition' | 'isRejected'> =
+  {
+    memberId: '',
+    lockedUntilMs: Infinity,
+    transition: null,
+    isRejected: false,
+  };
 
 /**
  * Returns the offset to read from for the next acquisition. Returns null if the in-flight limit is reached and no
@@ -112,8 +120,9 @@ const FREE = {
 export function fetchOffset(
   partition: SharePartitionState,
   { inFlightMax }: SharePartitionConfig,
+  withheld: readonly OffsetRange[] = [],
 ): number | null {
-  const free = partition.runs.find(isAcquirable);
+  const free = withholding(partition.runs, withheld).find(isAcquirable);
   if (free !== undefined) return free.firstOffset;
   return partition.nextOffset - partition.startOffset < inFlightMax ? partition.nextOffset : null;
 }
@@ -133,7 +142,7 @@ export function moveStart(partition: SharePartitionState, logStartOffset: number
   ];
   if (nextOffset < logStartOffset) {
     const unread = { ...deleted, firstOffset: nextOffset, deliveryCount: 0, batchRecords: 1 };
-    runs.push({ ...unread, ...FREE, state: DeliveryState.ARCHIVED });
+    runs.push({ ...unread, ...FREE, batchOffset: NO_BATCH, state: DeliveryState.ARCHIVED });
     partition.nextOffset = logStartOffset;
   }
   partition.runs = runs;

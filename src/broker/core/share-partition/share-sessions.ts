@@ -6,7 +6,12 @@ import type { Uuid } from '../../../base/uuid.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { FINAL_EPOCH, nextSessionEpoch } from '../../../protocol/session-epochs.ts';
 
-export type ShareSessionPartition = { readonly topicId: Uuid; readonly partition: number };
+export type ShareSessionPartition = {
+  readonly topicId: Uuid;
+  readonly partition: number;
+  /** Whether the topic existed when the session added the partition. */
+  readonly wasKnown?: boolean;
+};
 
 export type ShareSession = {
   readonly groupId: string;
@@ -103,7 +108,8 @@ export function read(
 ): void {
   for (const one of added) {
     const key = partitionKey(one);
-    if (!partitions.has(key)) unreported.add(key);
+    if (partitions.has(key)) continue;
+    unreported.add(key);
     partitions.set(key, one);
   }
   for (const one of forgotten) {

@@ -70,12 +70,9 @@ function validateAcknowledgements(
         context.apiVersion >= FIRST_VERSION_WITH_RENEWAL
           ? AcknowledgeType.RENEW
           : AcknowledgeType.REJECT;
-      const errorCode =
-        typeof found === 'number'
-          ? found
-          : areValid(batches, typeMax, isRenewAck)
-            ? ErrorCode.NONE
-            : ErrorCode.INVALID_REQUEST;
+      let errorCode: ErrorCode = typeof found === 'number' ? found : ErrorCode.NONE;
+      if (errorCode !== ErrorCode.UNKNOWN_TOPIC_ID && !areValid(batches, typeMax, isRenewAck))
+        errorCode = ErrorCode.INVALID_REQUEST;
       const isAsked = errorCode === ErrorCode.NONE && batches.length > 0;
       return {
         topicId,

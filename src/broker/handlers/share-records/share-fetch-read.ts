@@ -9,17 +9,18 @@ import {
   lastOffset,
   producerId,
 } from '../../../protocol/records/record-batch.ts';
-import type {
-  ReadSharePartition,
-  ShareFetchPlan,
+import {
+  NOTHING_RELEASED,
+  type ReadSharePartition,
+  type ShareFetchPlan,
 } from '../../coordinators/share-partitions/share-fetch-plan.ts';
 import type { SharePartitionEntry } from '../../coordinators/share-partitions/share-partition-entry.ts';
 import {
   type AcquiredRecords,
   acquire,
   countAcquirable,
-  type OffsetRange,
 } from '../../core/share-partition/acquire.ts';
+import type { OffsetRange } from '../../core/share-partition/deliveries.ts';
 import { fetchOffset } from '../../core/share-partition/share-partition.ts';
 import { isValidBatch } from '../../core/share-state/state-batches.ts';
 import type { Log } from '../../log/log.ts';
@@ -61,6 +62,8 @@ type ShareRead = {
    * at once, because the client's immediate retry would fail again.
    */
   hasNoState: boolean;
+  /** Whether a start offset has moved past deleted records. As in Kafka, the next request reads from there. */
+  hasSkipped: boolean;
   sizeBytes: number;
   /** Whether a log has more records than fit in the response. The fetch then does not wait for `minBytes`. */
   hasMore: boolean;
@@ -99,8 +102,13 @@ export function serveShareFetch(broker: ShareRecordPorts, fetch: ShareFetchPlan)
   const left: ShareFetchPlan = { ...fetch, partitions, refused, isReading };
   const isEnough =
     result.failed.length > 0 ||
+    result.hasSkipped ||
     (result.sizeBytes > 0 && (result.hasMore || result.sizeBytes >= request.minBytes)) ||
     (partitions.length === 0 && !result.hasNoState);
+  if (!isEnough && fetch.released.size > 0 && (isOver || !isReading)) {
+    serveShareFetch(broker, { ...left, released: NOTHING_RELEASED });
+    return;
+  }
   if (!isOver && !isEnough) {
     if (result.isStarved) broker.sharePartitions.waiting.awaitMemory(left);
     else broker.sharePartitions.waiting.park(left);
@@ -123,13 +131,14 @@ function readPartitions(
   fetch: ShareFetchPlan,
   isOver: boolean,
 ): ShareRead {
-  const { request, context, groupId, partitions } = fetch;
+  const { request, context, partitions } = fetch;
   const result: ShareRead = {
     partitions: [],
     refused: [],
     readable: [],
     failed: [],
     hasNoState: false,
+    hasSkipped: false,
     sizeBytes: 0,
     hasMore: false,
     isReading: false,
@@ -150,10 +159,11 @@ function readPartitions(
     isMemoryExhausted: broker.connections.isMemoryExhausted(),
   };
   // Open all partitions first. Opening one may append to the share state log, which can reuse memory that a read returned.
-  const entries = partitions.map((partition) => openPartition(broker, groupId, partition, result));
+  const entries = partitions.map((partition) => openPartition(broker, fetch, partition, result));
   broker.logs.beginReply();
   for (const entry of entries) {
-    if (entry !== null) readPartition(broker, entry, limits, result);
+    if (entry !== null)
+      readPartition(broker, entry, fetch.released.get(entry.partition), limits, result);
   }
   return result;
 }
@@ -161,7 +171,7 @@ function readPartitions(
 /** Returns the group's share-partition, or null if it cannot be read now. */
 function openPartition(
   broker: ShareRecordPorts,
-  groupId: string,
+  { groupId, released }: ShareFetchPlan,
   partition: Partition,
   result: ShareRead,
 ): SharePartitionEntry | null {
@@ -182,14 +192,16 @@ function openPartition(
   }
   result.partitions.push(partition);
   if (entry.state === null || entry.isStoringStart) return null;
-  sharePartitions.followLog(entry);
-  return entry;
+  if (!sharePartitions.followLog(entry, released.get(partition))) return entry;
+  result.hasSkipped = true;
+  return null;
 }
 
 /** Reads about as many records as the member can still acquire. */
 function readPartition(
   broker: ShareRecordPorts,
   entry: SharePartitionEntry,
+  withheld: readonly OffsetRange[] | undefined,
   limits: ReadLimits,
   result: ShareRead,
 ): void {
@@ -197,7 +209,7 @@ function readPartition(
   const { partitionIndex } = partition;
   const [log, state] = [partition.log!, entry.state!];
   const settings = broker.sharePartitions.settingsOf(entry.groupId);
-  const offset = fetchOffset(state, settings);
+  const offset = fetchOffset(state, settings, withheld);
   const endOffset = settings.isReadCommitted ? log.lastStableOffset : log.highWatermark;
   if (offset === null || offset >= endOffset) return;
   const isEnough = result.isReading || result.hasMore || result.sizeBytes >= limits.minBytes;
@@ -274,7 +286,7 @@ function readLocal(
 
 function acquireRecords(
   broker: ShareRecordPorts,
-  { request, groupId }: ShareFetchPlan,
+  { request, groupId, released }: ShareFetchPlan,
   { entry, fetchOffset: offset, chunks, aborted }: Readable,
   recordsMax: number,
 ): ReadSharePartition['data'] {
@@ -294,6 +306,7 @@ function acquireRecords(
       fetchOffset: offset,
       fetched: batches,
       aborted: aborted.length === 0 ? [] : abortedBatches(batches, aborted),
+      withheld: released.get(entry.partition) ?? [],
     },
     nowMs,
   );

@@ -9,6 +9,7 @@ import {
   type ShareFetchResponsePartitionData,
   writeShareFetchResponse,
 } from '../../../protocol/generated/share-fetch.ts';
+import { INITIAL_EPOCH } from '../../../protocol/session-epochs.ts';
 import { WireWriter } from '../../../protocol/wire-writer.ts';
 import type {
   ReadSharePartition,
@@ -62,7 +63,7 @@ export function respondToShareFetch(
 /** Returns the partitions to list whether or not they have a result. A request that only renews locks reads none. */
 function findUnreported(
   { sharePartitions }: ShareRecordPorts,
-  { groupId, memberId, isRenewAck }: ShareFetchPlan['request'],
+  { groupId, memberId, isRenewAck, shareSessionEpoch }: ShareFetchPlan['request'],
   results: readonly ReadSharePartition[],
 ): ShareSessionPartition[] {
   const session = sharePartitions.sessions.find(groupId!, memberId!);
@@ -70,7 +71,8 @@ function findUnreported(
   const failed = results
     .filter(({ data }) => data.errorCode !== ErrorCode.NONE)
     .map(({ topicId, data }) => ({ topicId, partition: data.partitionIndex }));
-  return takeUnreported(session, failed);
+  // Kafka does not remember the errors of a session's first response.
+  return takeUnreported(session, shareSessionEpoch === INITIAL_EPOCH ? [] : failed);
 }
 
 /** Records the response against the fetch quota, and returns the throttle time. */

@@ -3,14 +3,18 @@
  * which partitions the member reads.
  */
 
+import { AcknowledgeType } from '../../../protocol/acknowledge-type.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { ShareFetchRequest } from '../../../protocol/generated/share-fetch.ts';
 import { FINAL_EPOCH, INITIAL_EPOCH } from '../../../protocol/session-epochs.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
-import type {
-  AcknowledgeOutcome,
-  ShareFetchPlan,
+import {
+  type AcknowledgedPartition,
+  type AcknowledgeOutcome,
+  NOTHING_RELEASED,
+  type ShareFetchPlan,
 } from '../../coordinators/share-partitions/share-fetch-plan.ts';
+import type { OffsetRange } from '../../core/share-partition/deliveries.ts';
 import {
   read,
   type ShareSession,
@@ -43,7 +47,12 @@ export function handleShareFetch(
   if (session === ErrorCode.SHARE_SESSION_LIMIT_REACHED) {
     // Delay the SHARE_SESSION_LIMIT_REACHED response by `maxWaitMs`, because the client would retry immediately.
     const partitions: readonly Partition[] = [];
-    park(broker, context, request, partitions, { refusal: session, refused: [], acknowledged: [] });
+    park(broker, context, request, partitions, {
+      refusal: session,
+      refused: [],
+      acknowledged: [],
+      released: NOTHING_RELEASED,
+    });
     return;
   }
   if (typeof session === 'number') {
@@ -75,20 +84,49 @@ export function fetchForMember(
   const partitions: Partition[] = [];
   const refused: ShareFetchPlan['refused'][number][] = [];
   const isFinal = request.shareSessionEpoch === FINAL_EPOCH;
-  for (const { topicId, partition } of isFinal || request.isRenewAck
+  for (const { topicId, partition, wasKnown } of isFinal || request.isRenewAck
     ? []
     : rotatePartitions(session)) {
     const found = findReadable(broker, context, topicId, partition);
     if (typeof found !== 'number') partitions.push(found);
-    else refused.push({ topicId, data: refusedPartition(partition, found) });
+    else {
+      const isDeleted = found === ErrorCode.UNKNOWN_TOPIC_ID && wasKnown === true;
+      const errorCode = isDeleted ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : found;
+      refused.push({ topicId, data: refusedPartition(partition, errorCode) });
+    }
   }
   if (isFinal) broker.sharePartitions.endSession(session);
   const fetch = park(broker, context, request, partitions, {
     refusal: null,
     refused,
     acknowledged,
+    released: findReleased(request, acknowledged, partitions),
   });
   broker.sharePartitions.waiting.wakeOne(fetch);
+}
+
+/**
+ * Returns the acknowledged ranges that contain released records. Kafka fetches while it still persists their release, so a
+ * consumer gets newer records before the retry. `acknowledged` is in the order of the request.
+ */
+function findReleased(
+  { topics }: ShareFetchRequest,
+  acknowledged: readonly AcknowledgedPartition[],
+  readable: readonly Partition[],
+): ShareFetchPlan['released'] {
+  const requested = topics.flatMap(({ partitions }) => partitions);
+  const released: Map<Partition, readonly OffsetRange[]> = new Map();
+  acknowledged.forEach(({ topicId, partitionIndex, outcome }, i) => {
+    const ranges = requested[i]!.acknowledgementBatches.filter(({ acknowledgeTypes }) =>
+      acknowledgeTypes.includes(AcknowledgeType.RELEASE),
+    );
+    if (ranges.length === 0 || outcome.errorCode !== ErrorCode.NONE) return;
+    const partition = readable.find(
+      (it) => it.topicId === topicId && it.partitionIndex === partitionIndex,
+    );
+    if (partition !== undefined) released.set(partition, ranges);
+  });
+  return released;
 }
 
 function park(
@@ -96,7 +134,7 @@ function park(
   context: RequestContext,
   request: ShareFetchRequest,
   partitions: readonly Partition[],
-  known: Pick<ShareFetchPlan, 'refusal' | 'refused' | 'acknowledged'>,
+  known: Pick<ShareFetchPlan, 'refusal' | 'refused' | 'acknowledged' | 'released'>,
 ): ShareFetchPlan {
   const deadlineMs = nowMs + Math.max(0, request.maxWaitMs);
   const groupId = request.groupId!;
@@ -116,7 +154,7 @@ function findRenewalError(request: ShareFetchRequest): ErrorCode {
 }
 
 function openSession(
-  { sharePartitions, config }: ShareRecordPorts,
+  { sharePartitions, config, image }: ShareRecordPorts,
   { requester }: RequestContext,
   request: ShareFetchRequest,
 ): ShareSession | ErrorCode {
@@ -124,9 +162,14 @@ function openSession(
   const groupId = request.groupId!;
   const memberId = request.memberId!;
   const { sessions } = sharePartitions;
-  const added = request.topics.flatMap(({ topicId, partitions }) =>
-    partitions.map(({ partitionIndex }) => ({ topicId, partition: partitionIndex })),
-  );
+  const added = request.topics.flatMap(({ topicId, partitions }) => {
+    const wasKnown = image.topicsById.has(topicId);
+    return partitions.map(({ partitionIndex }) => ({
+      topicId,
+      partition: partitionIndex,
+      wasKnown,
+    }));
+  });
   if (epoch === INITIAL_EPOCH) {
     if (hasAcknowledgements(request)) return ErrorCode.INVALID_REQUEST;
     const sessionsMax = config.int('group.share.max.share.sessions');

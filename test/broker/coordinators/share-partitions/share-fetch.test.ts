@@ -21,7 +21,8 @@ describe('a share fetch', () => {
     expect(b.take()).toBe('3-4 x1');
     expect(a.take([[0, 2, 1]])).toBe('');
     bench.produce('6');
-    expect(b.take([[3, 4, 2, 1]])).toBe('3-3 x2, 5-5 x1');
+    expect(b.take([[3, 4, 2, 1]])).toBe('5-5 x1');
+    expect(b.take()).toBe('3-3 x2');
     expect(a.acknowledge([3, 3, 1])).toBe(INVALID_RECORD_STATE);
     expect(b.acknowledge([3, 3, 1])).toBe(NONE);
     expect(a.take([[5, 5, 1]])).toBe(`error ${INVALID_RECORD_STATE}`);

@@ -176,7 +176,7 @@ it('a deletion inside a batch drops only the deleted records', () => {
   bench.member.take();
   bench.member.acknowledge([0, 2, RELEASE]);
   bench.log.deleteRecordsBefore(2);
-  expect(bench.member.take()).toBe('2-2 x2');
+  expect([bench.member.take(), bench.member.take()]).toEqual(['nothing', '2-2 x2']);
   expect(bench.member.acknowledge([0, 2, REJECT], [3, 3, REJECT])).toBe(NONE);
   expect(bench.lettersAt(4)).toEqual(['2 2', '3 3']);
 });
@@ -279,7 +279,7 @@ it('each partition has its own result, and its dead letters go to its number mod
     topics: topicsWith((partitionIndex) => ({ partitionIndex, acknowledgementBatches })),
   });
   expect(responses[0]!.partitions.map((it) => it.acknowledgeErrorCode)).toEqual([
-    ErrorCode.INVALID_REQUEST,
+    ErrorCode.INVALID_RECORD_STATE,
     NONE,
     NONE,
   ]);

@@ -87,14 +87,16 @@ describe('a share partition', () => {
     expect(expireLocks(partition, CONFIG, 30_000).stateBatches).toHaveLength(3);
     expect(take(partition, 'b', { recordsMax: 8, isStrict: true })).toBe('0-4 x2, 5-5 x3, 8-9 x2');
     releaseMember(partition, CONFIG, 'b');
-    expect(take(partition, 'c', { recordsMax: 5 })).toBe('0-4 x3');
+    expect(take(partition, 'c', { recordsMax: 5 })).toBe('0-4 x3, 5-5 x4, 8-9 x3, 10-11 x2');
   });
 
-  it('redelivers the records of a departed member in whole batches', () => {
+  it('redelivers the records of a departed member in the batches in which it acquired them', () => {
     const partition = newSharePartition(0, []);
-    expect(take(partition, 'a', { recordsMax: 60 })).toBe('0-59 x1');
+    expect(take(partition, 'a', { recordsMax: 60, batchRecords: 20 })).toBe(
+      '0-19 x1, 20-39 x1, 40-59 x1',
+    );
     releaseMember(partition, CONFIG, 'a');
-    expect(take(partition, 'b', { recordsMax: 15 })).toBe('0-19 x2');
+    expect(take(partition, 'b', { recordsMax: 5 })).toBe('0-19 x2');
     expect(take(partition, 'c', { recordsMax: 15 })).toBe('20-39 x2');
     expect(take(partition, 'c', { recordsMax: 30 })).toBe('40-59 x2, 60-69 x1');
   });
@@ -123,7 +125,7 @@ describe('a share partition', () => {
       releaseMember(partition, CONFIG, 'a');
       if (partition.startOffset > 0) break;
     }
-    expect(tried).toEqual(['0-7 x1', '0-7 x2', '0-7 x3', '0-3 x4', '0-0 x5']);
+    expect(tried).toEqual(['0-7 x1', '0-7 x2', '0-7 x3', '0-4 x4', '0-0 x5']);
     expect(partition.startOffset).toBe(1);
   });
 
@@ -166,8 +168,19 @@ describe('a share partition', () => {
     });
     const partition = newSharePartition(3, stored);
     expect(take(partition, 'a', { recordsMax: 7, isStrict: true })).toBe(
-      '3-6 x2, 7-7 x1, 10-11 x1',
+      '3-4 x2, 5-6 x2, 7-7 x1, 10-11 x1',
     );
+  });
+
+  it('forms batches of the records between two stored batches, and keeps their delivery counts', () => {
+    const partition = newSharePartition(0, [
+      { firstOffset: 30, lastOffset: 39, deliveryState: 2, deliveryCount: 1 },
+    ]);
+    expect(take(partition, 'a', { recordsMax: 5 })).toBe('0-9 x1');
+    releaseMember(partition, CONFIG, 'a');
+    expect(take(partition, 'a', { recordsMax: 15 })).toBe('0-9 x2, 10-19 x1');
+    releaseMember(partition, CONFIG, 'a');
+    expect(take(partition, 'a', { recordsMax: 30 })).toBe('0-9 x3, 10-19 x2, 20-29 x1');
   });
 
   it('archives aborted records', () => {

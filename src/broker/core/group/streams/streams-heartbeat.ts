@@ -340,7 +340,7 @@ function respond(
     warmupTasks: includesAssignment ? wireTasks(assigned.warmup) : null,
     endpointInformationEpoch: endpointEpoch,
     partitionsByUserEndpoint:
-      endpointEpoch === command.endpointInformationEpoch
+      endpointEpoch === command.endpointInformationEpoch && !(isNew && hasMoved)
         ? null
         : endpointPartitions(d, group, member),
   };
