@@ -5,7 +5,8 @@
  *   ~               the sequence's own prefix of names
  *   $id:T, $old:T   the id of topic T, and that of its previous incarnation
  *   $A.epoch-1      a field of `Actor` (peers/actors.ts), as actor A has last learned it, with an optional difference
- *   $S.acquired:T:P:K   acknowledgements of kind K for the records that S has acquired in partition P of topic T
+ *   $S.acquired:T:P:K   acknowledgements of kind K for the records that S has acquired in partition P of topic T;
+ *                       with several kinds, such as 1,2, the records take turns
  *   $time+500       a time shortly after that of the sequence's records
  *   $logDir         the broker's log directory
  *

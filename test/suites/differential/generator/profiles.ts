@@ -110,8 +110,8 @@ const PROFILES: Record<string, Profile> = {
     runsIn: hasNewGroups,
   },
   share: {
-    mix: `JoinShareGroup ShareGroupHeartbeat*3 ProduceToShare*4 ShareFetch*4 ShareAcknowledge*3 ShareGroupDescribe
-      DescribeShareGroupOffsets*3 AlterShareGroupOffsets*1.5 DeleteShareGroupOffsets DeleteGroups*0.5 ListGroups*0.5
+    mix: `JoinShareGroup ShareGroupHeartbeat*3 ProduceToShare*4 ShareFetch*8 ShareAcknowledge*3 ShareGroupDescribe
+      DescribeShareGroupOffsets*3 AlterShareGroupOffsets DeleteShareGroupOffsets*0.6 DeleteGroups*0.5 ListGroups*0.5
       DescribeGroups*0.3 OffsetDelete*0.2 DeleteRecords*0.5 RecreateTopic*0.2 CreatePartitions*0.2`,
     open: (s) => {
       if (s.chance(0.7)) configureShareGroup(s);

@@ -141,7 +141,12 @@ const LESSONS: { [A in ApiName]?: Learn<A> } = {
     for (const { topicId, partitions } of response.responses) {
       for (const { partitionIndex, acquiredRecords } of partitions) {
         const key = `${topicId}:${partitionIndex}`;
-        actor.acquired.set(key, [...(actor.acquired.get(key) ?? []), ...acquiredRecords]);
+        const others = (actor.acquired.get(key) ?? []).filter((old) =>
+          acquiredRecords.every(
+            (it) => it.lastOffset < old.firstOffset || it.firstOffset > old.lastOffset,
+          ),
+        );
+        actor.acquired.set(key, [...others, ...acquiredRecords]);
       }
     }
   },

@@ -36,6 +36,11 @@ export class Connections {
     return client.request(api, version, request).finally(release);
   }
 
+  /** Closes a client's connections that have no pending request. */
+  close(nodeId: number, clientId: string): void {
+    for (const { socket } of this.idle.get(`${nodeId} ${clientId}`) ?? []) socket.destroy();
+  }
+
   closeAll(): void {
     for (const { socket } of this.all) socket.destroy();
     this.all.clear();

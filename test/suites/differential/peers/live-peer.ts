@@ -1,6 +1,7 @@
 /** One sequence's view of a running broker. */
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import type { ProduceResponse } from '../../../../src/protocol/generated/produce.ts';
+import { FINAL_EPOCH } from '../../../../src/protocol/session-epochs.ts';
 import { encodeRequest } from '../../../simulator/messages.ts';
 import { framed, type Message, TcpClient } from '../../../support/tcp-client.ts';
 import { type RequestStep, valuesAt } from '../step.ts';
@@ -116,6 +117,9 @@ export class LivePeer implements Peer {
     if (step.api === 'Produce') this.acknowledgeBatches(response as ProduceResponse);
     if (step.api === 'Fetch' && response['sessionId'] !== 0)
       this.fetchSessions.set(Number(response['sessionId']), nodeId);
+    // A share consumer disconnects after it has closed its session. Only then does Kafka unload the group's partitions.
+    if (request['shareSessionEpoch'] === FINAL_EPOCH && response['errorCode'] === ErrorCode.NONE)
+      this.connections.close(nodeId, step.actor ?? 'admin');
     await this.settler.settle(step, request, response);
     return this.mask.response(step.api, step.v, response);
   }

@@ -91,7 +91,7 @@ function encodeSubscription({ v, topics }: Subscription, names: Names): Buffer {
 }
 
 function lookUp(reference: string, { names, actors, logDir }: Knowledge): unknown {
-  const [head = '', topic = '', partition, kind] = reference.slice(1).split(':');
+  const [head = '', topic = '', partition, kinds = ''] = reference.slice(1).split(':');
   if (head === 'id' || head === 'old') return names.topicId(topic, head === 'id' ? 0 : 1);
   if (head === 'logDir') return logDir;
   const [, name = '', field = '', difference] = /^(\w+)(?:\.(\w+))?([+-]\d+)?$/.exec(head) ?? [];
@@ -99,19 +99,26 @@ function lookUp(reference: string, { names, actors, logDir }: Knowledge): unknow
   const actor = actors.get(name);
   if (!(field in actor)) throw new Error(`unknown reference ${reference}`);
   if (field === 'acquired')
-    return takeAcquired(actor, `${names.topicId(topic)}:${partition}`, Number(kind));
+    return takeAcquired(
+      actor,
+      `${names.topicId(topic)}:${partition}`,
+      kinds.split(',').map(Number),
+    );
   const value = actor[field as keyof Actor];
   return difference === undefined ? value : Number(value) + Number(difference);
 }
 
 /** Acknowledges the two ranges that the consumer has held longest. */
-function takeAcquired({ acquired }: Actor, partition: string, kind: number): object[] {
+function takeAcquired({ acquired }: Actor, partition: string, kinds: number[]): object[] {
   const ranges = (acquired.get(partition) ?? [])
     .splice(0, 2)
     .sort((a, b) => a.firstOffset - b.firstOffset);
   return ranges.map(({ firstOffset, lastOffset }) => ({
     firstOffset,
     lastOffset,
-    acknowledgeTypes: [kind],
+    acknowledgeTypes: Array.from(
+      { length: kinds.length === 1 ? 1 : lastOffset - firstOffset + 1 },
+      (_, at) => kinds[at % kinds.length],
+    ),
   }));
 }

@@ -56,8 +56,8 @@ export class Settler {
     if (MOVES_CONSUMERS.test(api)) await this.patternsResolved(request, response);
     if (api === 'JoinGroup' && response['errorCode'] === ErrorCode.UNKNOWN_MEMBER_ID)
       await this.coordinatorHasWritten();
-    // Kafka releases the records of a closed share session after its response.
-    if (request['shareSessionEpoch'] === CLOSING_EPOCH) await sleep(INVISIBLE_WORK_MS);
+    if (request['shareSessionEpoch'] === CLOSING_EPOCH && response['errorCode'] === ErrorCode.NONE)
+      await this.shareSessionReleased(String(request['groupId']));
     if (this.deployment.setup.nodeCount > 1) await this.replicated();
   }
 
@@ -136,6 +136,15 @@ export class Settler {
         listed.groups[0]?.topics.find(({ topicId }) => topicId === id)?.partitions.length;
       return topics.every(({ topicId, partitions }) => countOf(topicId) === partitions.length);
     });
+  }
+
+  /** Kafka releases a closed session's records after its response. Listing the offsets takes the same way as that write. */
+  private async shareSessionReleased(groupId: string): Promise<void> {
+    const nodeId = this.deployment.coordinatorOf('group');
+    const request = { groups: [{ groupId, topics: null }] };
+    await this.deployment.probes.request(nodeId, 'DescribeShareGroupOffsets', 0, request);
+    await sleep(INVISIBLE_WORK_MS);
+    await this.deployment.probes.request(nodeId, 'DescribeShareGroupOffsets', 0, request);
   }
 
   /**
