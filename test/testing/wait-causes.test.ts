@@ -6,7 +6,7 @@ import { startTestBroker, startTestCluster, WaitError } from '../../src/testing/
 import { openShared, startSharedBroker } from '../../src/testing/library/shared-broker.ts';
 
 const load = createRequire(import.meta.url);
-const { programs, kafkaAt, send, consume } = load('../cli/run/hint-programs.cjs');
+const { programs, kafkaAt, send, subscribed, consume } = load('../cli/run/hint-programs.cjs');
 const { mistakes } = load('../cli/run/recall-suite.cjs');
 
 const SHORT = { timeoutMs: 100 };
@@ -58,6 +58,22 @@ it('names the latest group that has never committed, which a report does not', a
     'group billing received offset 0 of orders-0, and left without a commit',
   ]);
   expect(causesIn(kafka.report())).toEqual([]);
+});
+
+it('names a running group that has not committed a record, which a report does not', async () => {
+  await using kafka = await startTestBroker({ topics: { orders: { records: [{ value: 'a' }] } } });
+  const consumer = await subscribed(kafkaAt(kafka.bootstrapServers));
+  await new Promise((resolve) =>
+    consumer.run({ autoCommit: false, eachMessage: async () => resolve(null) }),
+  );
+  const causes = [(await errorOf(kafka.records('bills', ONE))).message, kafka.report()].map(
+    causesIn,
+  );
+  await consumer.disconnect();
+  expect(causes).toEqual([
+    ['group billing received offset 0 of orders-0, and has not committed it'],
+    [],
+  ]);
 });
 
 it('names a poison record in a cluster, until the group has committed beyond it', async () => {

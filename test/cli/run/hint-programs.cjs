@@ -89,6 +89,11 @@ const programs = {
       .catch(() => {});
     await producer.send({ topic: 'bills', messages: [{ value: 'x' }] });
   },
+  async typoThenReader(kafka) {
+    await consume(kafka, { topic: 'order', groupId: 'loyalty' });
+    await programs.sendFirst(kafka);
+    await consume(kafka, { topic: 'refunds', groupId: 'audit' });
+  },
   async sevenLostRaces(kafka) {
     for (const name of 'abcdefg') {
       await send(kafka, name);

@@ -105,6 +105,14 @@ describe('a run that has failed', () => {
     ]);
   });
 
+  it('does not offer to create a misspelled topic, although the likely one has been read', async () => {
+    expect((await run('typoThenReader 1')).lines).toEqual([
+      expect.stringMatching(
+        /may also fail .* topic order existed: .* Did you mean orders\? \(and 1 more like this\)$/,
+      ),
+    ]);
+  });
+
   it('names the latest five causes, and counts the others', async () => {
     const { lines } = await run('sevenLostRaces 1');
     expect(lines.slice(1).map((it) => /^group (\w)/.exec(it)?.[1] ?? it)).toEqual([

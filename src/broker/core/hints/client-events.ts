@@ -138,8 +138,8 @@ export type ClientEvent =
   /** A client has asked to create or to delete topics. */
   | { readonly kind: 'createTopics'; readonly topics: readonly string[] }
   | { readonly kind: 'deleteTopics'; readonly topics: readonly string[] }
-  /** A connection that has received an error has closed. */
-  | { readonly kind: 'closed'; readonly connection: string };
+  /** A connection that has received an error has closed, `afterMs` after it first received that one. */
+  | { readonly kind: 'closed'; readonly connection: string; readonly afterMs: number };
 
 export type ClientEventListener = (event: ClientEvent) => void;
 

@@ -16,15 +16,25 @@ const OUT_OF_RANGE =
   'the offset lies outside the log, because its record was deleted or has not been written. ' +
   'auto.offset.reset determines where the consumer resumes';
 
-export function lenientCallFinding({ clientId, call, subject }: LenientCall): Finding {
+export function lenientCallFinding(
+  { clientId, call, subject }: LenientCall,
+  likelyTopic: string | null,
+): Finding {
   const { name, outcome = 'fails on Apache Kafka, unless the application retries it' } = call;
   const when =
     'topic' in subject
       ? `before topic ${formatName(subject.topic)} existed`
       : `for group ${formatName(subject.group)} before the cluster had a group coordinator`;
+  const sentence = `${clientText(clientId)} used ${name} ${when}: this call ${outcome}`;
+  if (likelyTopic !== null)
+    return {
+      cause: 'lenientCall',
+      sentence: `${sentence}. ${didYouMean(likelyTopic)}`,
+      ...subject,
+    };
   return {
     cause: 'lenientCall',
-    sentence: `${clientText(clientId)} used ${name} ${when}: this call ${outcome}`,
+    sentence,
     ...subject,
     remedy: { kind: 'useStrictMode', topic: 'topic' in subject ? subject.topic : null },
   };
@@ -96,11 +106,11 @@ export function misspellingFinding(misspelling: Misspelling, isPast: boolean): F
   return { cause: 'misspelledTopic', sentence, topic, ...(group && { group }) };
 }
 
-export function uncommittedFinding({ group, record }: UncommittedRecord): Finding {
+export function uncommittedFinding({ group, record, hasLeft }: UncommittedRecord): Finding {
   const { topic, partition, offset } = record;
   const sentence =
     `group ${formatName(group)} received offset ${offset} of ${formatPartition(topic, partition)}, ` +
-    'and left without a commit';
+    (hasLeft ? 'and left without a commit' : 'and has not committed it');
   return { cause: 'leftUncommitted', sentence, topic, group, record };
 }
 

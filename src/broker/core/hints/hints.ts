@@ -5,12 +5,11 @@ import type { ClusterFacts } from '../why/node-facts.ts';
 import type {
   ClientEvent,
   ConsumerEvent,
-  ErrorEvent,
   LateMemberEvent,
   ReceivedEvent,
 } from './client-events.ts';
 import { GroupReaders } from './group-readers.ts';
-import { LastErrors } from './last-errors.ts';
+import { LastErrors, type ListedError } from './last-errors.ts';
 import { LateMembers } from './late-members.ts';
 import { type LenientCall, LenientCalls } from './lenient-calls.ts';
 import { MisspelledTopics, type Misspelling, missingTopicOf } from './misspelled-topics.ts';
@@ -19,11 +18,13 @@ import { type Skip, SkippedRecords } from './skipped-records.ts';
 import { type UncommittedRecord, UncommittedRecords } from './uncommitted-records.ts';
 
 /** `likelyTopic` is the intended name of a missing topic that looks misspelled. */
-export type LastResponse = ErrorEvent & { readonly likelyTopic: string | null };
+type WithLikelyTopic<Hint> = Hint & { readonly likelyTopic: string | null };
+export type LastResponse = WithLikelyTopic<ListedError>;
+export type LenientResponse = WithLikelyTopic<LenientCall>;
 
 /** Each list has its oldest entry first. */
 export type HintFindings = {
-  readonly lenientCalls: readonly LenientCall[];
+  readonly lenientCalls: readonly LenientResponse[];
   readonly errors: readonly LastResponse[];
   readonly skips: readonly Skip[];
   readonly lateMembers: readonly LateMemberEvent[];
@@ -54,7 +55,7 @@ export class Hints {
         errors.onSuccess(event);
         return;
       case 'closed':
-        errors.onClosed(event.connection);
+        errors.onClosed(event.connection, event.afterMs);
         return;
       case 'createTopics':
         calls.onManaged(event.topics);
@@ -86,7 +87,10 @@ export class Hints {
     const likelyTopicOf = (topic: string): string | null =>
       this.typos.findLikelyTopic(topic, topics);
     return {
-      lenientCalls: this.calls.list(),
+      lenientCalls: this.calls.list().map((it) => {
+        const topic = 'topic' in it.subject ? it.subject.topic : '';
+        return { ...it, likelyTopic: this.typos.isUnused(topic) ? likelyTopicOf(topic) : null };
+      }),
       errors: this.errors.list().map((it) => {
         const isMissing =
           it.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION || missingTopicOf(it) !== null;
@@ -98,7 +102,7 @@ export class Hints {
       skips: this.skips.list(),
       lateMembers: this.lateMembers.list(),
       misspellings: this.typos.list(this.received.unreadTopics(topics)),
-      uncommitted: this.uncommitted.list(),
+      uncommitted: this.uncommitted.list(facts),
       deletedTopics: this.errors.listDeletedTopics(),
       likelyTopicOf,
     };
@@ -114,7 +118,7 @@ export class Hints {
     const ranges = this.readers.deliveriesOf(event);
     for (const it of [this.received, this.skips]) it.onReceived({ ...event, ranges });
     for (const delivery of ranges) {
-      this.uncommitted.onDelivery(delivery);
+      this.uncommitted.onDelivery(delivery, event.isOngoing);
       if (event.isOngoing) this.lateMembers.onFirstDelivery(delivery);
     }
   }

@@ -8,6 +8,7 @@ import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { ENTRIES_MAX, type ErrorEvent, type SuccessEvent } from './client-events.ts';
 
 const ERRORS_MAX = 200;
+const PROMPT_CLOSE_MS = 1000;
 
 /** The errors after which libraries rejoin, look up a broker again, or have what they asked for. */
 const HANDLED_ERRORS: ReadonlySet<ErrorCode> = new Set([
@@ -90,7 +91,10 @@ export function isHandledError(errorCode: ErrorCode): boolean {
   return HANDLED_ERRORS.has(errorCode);
 }
 
-type LastError = { readonly error: ErrorEvent; isOpen: boolean };
+/** `hasClosedPromptly` is typical of a test that expects the error. A client that needs a success stays, or retries. */
+export type ListedError = ErrorEvent & { readonly hasClosedPromptly: boolean };
+
+type LastError = { readonly error: ErrorEvent; isOpen: boolean; hasClosedPromptly: boolean };
 
 export class LastErrors {
   private readonly byConnection: RecentItems<LastError> = new RecentItems(ERRORS_MAX);
@@ -101,7 +105,8 @@ export class LastErrors {
     const isExpected =
       error.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION &&
       this.deletedTopics.find(error.topic ?? '') !== undefined;
-    if (!isExpected) this.byConnection.put(error.connection, { error, isOpen: true });
+    if (!isExpected)
+      this.byConnection.put(error.connection, { error, isOpen: true, hasClosedPromptly: false });
   }
 
   onSuccess(success: SuccessEvent): void {
@@ -110,9 +115,11 @@ export class LastErrors {
     }
   }
 
-  onClosed(connection: string): void {
+  onClosed(connection: string, afterMs: number): void {
     const last = this.byConnection.find(connection);
-    if (last !== undefined) last.isOpen = false;
+    if (last === undefined) return;
+    last.isOpen = false;
+    last.hasClosedPromptly = afterMs < PROMPT_CLOSE_MS;
   }
 
   onDeleteTopics(topics: readonly string[]): void {
@@ -129,8 +136,11 @@ export class LastErrors {
   }
 
   /** Returns the errors, oldest first. */
-  list(): ErrorEvent[] {
-    return Array.from(this.byConnection.values(), ({ error }) => error);
+  list(): ListedError[] {
+    return Array.from(this.byConnection.values(), ({ error, hasClosedPromptly }) => ({
+      ...error,
+      hasClosedPromptly,
+    }));
   }
 }
 

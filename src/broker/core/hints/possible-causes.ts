@@ -20,7 +20,7 @@ import {
   skipFinding,
   uncommittedFinding,
 } from './hint-findings.ts';
-import type { HintFindings, LastResponse } from './hints.ts';
+import type { HintFindings, LastResponse, LenientResponse } from './hints.ts';
 import { missingTopicOf } from './misspelled-topics.ts';
 import type { Skip } from './skipped-records.ts';
 
@@ -41,9 +41,10 @@ const Rank = {
   UNCOMMITTED: 4,
   BLOCKED: 5,
   NEVER_COMMITTED: 6,
-  ADMIN_ERROR: 7,
-  TIMING: 8,
-  HARMLESS: 9,
+  EXPECTED_ERROR: 7,
+  ADMIN_ERROR: 8,
+  TIMING: 9,
+  HARMLESS: 10,
 } as const;
 
 const RANK_BY_CAUSE: Partial<Record<Cause, number>> = {
@@ -98,7 +99,7 @@ export type Evidence = {
   /** Whether the hints may belong to another cluster than `facts`. */
   readonly isOfOtherCluster?: boolean;
   readonly includesAudit: boolean;
-  /** In a failed wait, a group that has never committed is a suspect, too. */
+  /** In a failed wait, a group that has never committed or is still there is a suspect, too. */
   readonly isWait?: boolean;
   /** The age beyond which an event belongs to an earlier test. */
   readonly agoMsMax?: number;
@@ -111,37 +112,48 @@ export function possibleCauses(evidence: Evidence): PossibleCause[] {
   const existing = facts && new Set(facts.nodes.flatMap((it) => it.topics.map(({ name }) => name)));
   const isMissing = (topic: string): boolean => existing?.has(topic) === false;
   const reasons = reasonsOf(evidence);
-  // The records that a misspelled subscription has missed were written for an earlier group.
-  const missed = new Set(hints.misspellings.map(({ likelyTopic }) => likelyTopic));
-  const skips = hints.skips.filter((it) => !(it.hasReceived && missed.has(it.topic)));
   const found = [
     ...reasons.flatMap((it) => causeOfReason(it, hints, isMissing) ?? []),
     ...hints.lateMembers.map((it) => causeOf(lateMemberFinding(it), Rank.TIMING)),
     ...hints.errors.map((it) => causeOfError(it, reasons, isMissing)),
-    ...skips.map((it) => causeOf(skipFinding(it), rankOfSkip(it))),
+    ...hints.skips.map((it) => causeOf(skipFinding(it), rankOfSkip(it))),
     ...hints.uncommitted.flatMap((it) => {
       const finding = uncommittedFinding(it);
-      if (it.hasCommitted) return causeOf(finding, Rank.UNCOMMITTED);
+      if (it.hasCommitted && it.hasLeft) return causeOf(finding, Rank.UNCOMMITTED);
+      if (!isWait) return [];
+      if (it.hasCommitted) return causeOf(finding, Rank.BLOCKED);
       // Earlier tests may have read the topic in the same way, so only the latest group counts.
-      return isWait ? causeOf(finding, Rank.NEVER_COMMITTED, keyOf('never', it.record.topic)) : [];
+      return causeOf(finding, Rank.NEVER_COMMITTED, keyOf('never', it.record.topic));
     }),
     ...hints.misspellings.map((it) =>
       causeOf(misspellingFinding(it, !isMissing(it.topic)), Rank.STUCK, keyOf('noTopic', it.topic)),
     ),
   ];
-  const sorted = found.reverse().sort((a, b) => a.rank - b.rank);
+  // A failed test leaves records unread and its observer without any, so the weaker skips are mostly its effects.
+  const isExplained =
+    found.some(({ rank }) => rank <= Rank.UNCOMMITTED && rank !== Rank.UNREAD) ||
+    hints.lenientCalls.some(({ likelyTopic }) => likelyTopic !== null);
+  const sorted = found
+    .filter((it) => !(isExplained && it.cause === 'skippedRecords' && it.rank > Rank.UNREAD))
+    .reverse()
+    .sort((a, b) => a.rank - b.rank);
   return alternating(distinct(sorted, ({ id }) => id));
 }
 
-/** Returns the calls that would fail on Apache Kafka, oldest first. A failed run omits those with a misspelled topic. */
+/**
+ * Returns the calls that would fail on Apache Kafka, with the most important one last. Creating a misspelled topic does not
+ * help a failed run, so its call names the likely topic instead, unless a possible cause does.
+ */
 export function lenientFindings(hints: HintFindings, hasFailed: boolean): Finding[] {
   const misspelled = new Set(hasFailed ? hints.misspellings.map(({ topic }) => topic) : []);
+  const typoOf = (call: LenientResponse): string | null => (hasFailed ? call.likelyTopic : null);
   return distinct(hints.lenientCalls.toReversed(), (it) =>
     keyOf(it.call.name, ...Object.values(it.subject)),
   )
-    .map(lenientCallFinding)
-    .filter(({ topic = '' }) => !misspelled.has(topic))
-    .reverse();
+    .reverse()
+    .sort((a, b) => Number(typoOf(a) !== null) - Number(typoOf(b) !== null))
+    .map((it) => lenientCallFinding(it, typoOf(it)))
+    .filter(({ topic = '' }) => !misspelled.has(topic));
 }
 
 /** Returns a line for each of the first causes, and one that counts the others. */
@@ -215,8 +227,8 @@ function causeOfError(
   reasons: readonly Reason[],
   isMissing: (topic: string) => boolean,
 ): PossibleCause {
-  const { clientId, apiKey, errorCode, topic, likelyTopic } = error;
-  const rank = DATA_APIS.has(apiKey) ? Rank.ERROR : Rank.ADMIN_ERROR;
+  const { clientId, errorCode, topic, likelyTopic } = error;
+  const rank = rankOfError(error);
   const isGone = errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && isMissing(topic ?? '');
   if (topic !== null && (isGone || missingTopicOf(error) !== null)) {
     const options = { isPast: !isMissing(topic), likelyTopic };
@@ -238,6 +250,12 @@ function explains({ response, topic, group }: Reason, error: ErrorEvent): boolea
   const isSame = (own: string | undefined, other: string | null): boolean =>
     own === undefined || other === null || own === other;
   return isSame(topic, error.topic) && isSame(group, error.group);
+}
+
+function rankOfError(error: LastResponse): number {
+  if (!DATA_APIS.has(error.apiKey)) return Rank.ADMIN_ERROR;
+  const isOfSubscription = error.isOfConsumer || missingTopicOf(error) !== null;
+  return error.hasClosedPromptly && !isOfSubscription ? Rank.EXPECTED_ERROR : Rank.ERROR;
 }
 
 function rankOfSkip({ hasReceived, isClaimed }: Skip): number {

@@ -1,7 +1,14 @@
-/** Finds the groups whose members have all left behind a record that they had received, as when it ends the consumer. */
+/** Finds the groups that have received a record and not committed it, as when that record ends the consumer. */
 import { RecentItems } from '../../../base/collections/recent-items.ts';
 import type { RecordPlace } from '../why/finding.ts';
-import { ENTRIES_MAX, keyOf, type ReceivedRange, type WrittenEvent } from './client-events.ts';
+import type { ClusterFacts } from '../why/node-facts.ts';
+import {
+  ENTRIES_MAX,
+  keyOf,
+  type PartitionOffset,
+  type ReceivedRange,
+  type WrittenEvent,
+} from './client-events.ts';
 import type { Delivery, GroupReaders } from './group-readers.ts';
 
 export type UncommittedRecord = {
@@ -9,9 +16,11 @@ export type UncommittedRecord = {
   readonly record: RecordPlace;
   /** Whether the group has committed any offset. Many tests never commit. */
   readonly hasCommitted: boolean;
+  /** False if the group still has a member. librdkafka keeps one alive after its application's thread has ended. */
+  readonly hasLeft: boolean;
 };
 
-type GroupRange = ReceivedRange & { readonly group: string };
+type GroupRange = ReceivedRange & { readonly group: string; readonly isOngoing: boolean };
 
 export class UncommittedRecords {
   private readonly readers: GroupReaders;
@@ -27,15 +36,15 @@ export class UncommittedRecords {
     if (isTransactional) for (const { topic } of offsets) this.transactionalTopics.put(topic, true);
   }
 
-  onDelivery({ group, ...range }: Delivery): void {
+  onDelivery({ group, ...range }: Delivery, isOngoing: boolean): void {
     if (group !== null)
-      this.ranges.put(keyOf(group, range.topic, range.partition), { ...range, group });
+      this.ranges.put(keyOf(group, range.topic, range.partition), { ...range, group, isOngoing });
   }
 
   onDeleteTopics(topics: readonly string[]): void {
     for (const range of [...this.ranges.values()].filter((it) => topics.includes(it.topic))) {
       const key = keyOf(range.group, range.topic, range.partition);
-      for (const it of this.uncommittedIn(range)) this.ofDeletedTopics.put(key, it);
+      for (const it of this.leftBehindIn(range)) this.ofDeletedTopics.put(key, it);
       this.ranges.delete(key);
     }
   }
@@ -45,20 +54,48 @@ export class UncommittedRecords {
     this.ofDeletedTopics.clear();
   }
 
-  list(): UncommittedRecord[] {
-    const current = [...this.ranges.values()].flatMap((it) => this.uncommittedIn(it));
+  /** Without `facts`, it returns only the groups that have left. */
+  list(facts: ClusterFacts | null): UncommittedRecord[] {
+    const nodes = facts?.nodes ?? [];
+    const active = nodes.flatMap((it) => it.groups).filter(({ members }) => members.length > 0);
+    const offsetsByGroup = new Map(active.map((it) => [it.groupId, it.offsets]));
+    const endByPartition = new Map(
+      nodes
+        .flatMap((it) => it.topics.flatMap(({ partitions }) => partitions))
+        .flatMap(({ topic, partition, led }) =>
+          led ? [[keyOf(topic, partition), led.highWatermark] as const] : [],
+        ),
+    );
+    const current = [...this.ranges.values()].flatMap((range) => {
+      const offsets = offsetsByGroup.get(range.group);
+      if (offsets === undefined || this.readers.findFinalOffsets(range.group))
+        return this.leftBehindIn(range);
+      const end = range.isOngoing
+        ? endByPartition.get(keyOf(range.topic, range.partition))
+        : undefined;
+      return this.uncommittedIn({ ...range, endOffset: end ?? range.endOffset }, offsets, false);
+    });
     return [...this.ofDeletedTopics.values(), ...current];
   }
 
-  private uncommittedIn(range: GroupRange): UncommittedRecord[] {
+  private leftBehindIn(range: GroupRange): UncommittedRecord[] {
+    const offsets = this.readers.findFinalOffsets(range.group);
+    return offsets === undefined ? [] : this.uncommittedIn(range, offsets, true);
+  }
+
+  private uncommittedIn(
+    range: GroupRange,
+    offsets: readonly PartitionOffset[],
+    hasLeft: boolean,
+  ): UncommittedRecord[] {
     const { group, topic, partition, endOffset } = range;
-    const offsets = this.readers.findFinalOffsets(group);
-    if (offsets === undefined) return [];
     const committed = offsets.find((it) => it.topic === topic && it.partition === partition);
     const offset = Math.max(range.offset, committed?.offset ?? 0);
     // Most consumers never commit the offset of a transaction's marker.
     const markerCount = this.transactionalTopics.find(topic) ? 1 : 0;
     if (offset + markerCount >= endOffset) return [];
-    return [{ group, record: { topic, partition, offset }, hasCommitted: offsets.length > 0 }];
+    return [
+      { group, record: { topic, partition, offset }, hasCommitted: offsets.length > 0, hasLeft },
+    ];
   }
 }

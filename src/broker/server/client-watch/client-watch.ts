@@ -149,7 +149,9 @@ export class ClientWatch {
     if (from === undefined) return;
     finishDeliveries(from, this.emit);
     for (const group of from.memberships) this.presence.onLeave(from, group);
-    if (from.hasHadError) this.emit({ kind: 'closed', connection: from.sender.connection });
+    if (from.failingSince === null) return;
+    const afterMs = this.broker.nowMs - from.failingSince.atMs;
+    this.emit({ kind: 'closed', connection: from.sender.connection, afterMs });
   }
 
   private onApplicationRequest(

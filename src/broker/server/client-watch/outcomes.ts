@@ -41,7 +41,7 @@ export class Outcomes {
     if (from.lastError?.key === key && nowMs - from.lastError.atMs < SAME_ERROR_MS) return;
     this.errorCount++;
     from.lastError = { key, atMs: nowMs };
-    from.hasHadError = true;
+    if (from.failingSince?.key !== key) from.failingSince = from.lastError;
     // A client that knows several brokers may retry on any of them.
     const hasOneBroker = this.node.image.brokers.size === 1 || !from.hasHadMetadata;
     this.emit({

@@ -27,7 +27,8 @@ export class WatchedConnection {
   faultyTicket: number = 0;
   /** Whether it has fetched, named a group, or declined the creation of a topic, as librdkafka's consumer does. */
   isOfConsumer: boolean = false;
-  hasHadError: boolean = false;
+  /** The connection's latest error, and when it has first received that one. */
+  failingSince: { readonly key: string; readonly atMs: number } | null = null;
   /** The last reported error, until a success has been reported. */
   lastError: { readonly key: string; readonly atMs: number } | null = null;
   hasHadMetadata: boolean = false;

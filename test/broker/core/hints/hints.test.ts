@@ -3,6 +3,8 @@ import { expect, it } from 'vitest';
 import type { ClientEvent } from '../../../../src/broker/core/hints/client-events.ts';
 import { Hints } from '../../../../src/broker/core/hints/hints.ts';
 import { possibleCauses } from '../../../../src/broker/core/hints/possible-causes.ts';
+import { ApiKey } from '../../../../src/protocol/api-keys.ts';
+import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 
 const PLACE = { topic: 'orders', partition: 0 };
 const from = (connection: string) => ({ clientId: 'shop', library: null, connection });
@@ -89,4 +91,46 @@ it.each([
   const hints = new Hints();
   hints.add({ kind: 'createTopics', topics: ['orders', 'orders-1', 'orders-a'] });
   expect(hints.findings(null).likelyTopicOf(topic)).toBe(likely);
+});
+
+function refused(
+  connection: string,
+  apiKey: number,
+  errorCode: ErrorCode,
+  closedAfterMs: number,
+): ClientEvent[] {
+  const error = {
+    apiKey,
+    errorCode,
+    topic: connection,
+    partition: 0,
+    group: null,
+    message: null,
+    principal: 'User:shop',
+  };
+  return [
+    { kind: 'error', ...from(connection), ...error, isRetriedHere: false, isOfConsumer: false },
+    { kind: 'closed', connection, afterMs: closedAfterMs },
+  ];
+}
+
+it('puts an error after which the client has closed at once behind the other causes', () => {
+  const poison = [started('billing', 0), received('billing', 0, 2), left('billing', 1)];
+  const causes = causesOf(
+    refused('salaries', ApiKey.Produce, ErrorCode.TOPIC_AUTHORIZATION_FAILED, 4000),
+    ...poison,
+    refused('images', ApiKey.Produce, ErrorCode.MESSAGE_TOO_LARGE, 5),
+  );
+  expect(causes.map((it) => /salaries|billing|images/.exec(it)![0])).toEqual([
+    'salaries',
+    'billing',
+    'images',
+  ]);
+});
+
+it("omits the skip of a failed test's observer if another cause explains why it has received nothing", () => {
+  const tests = [started('first', 0), written(0), received('first', 0, 1), started('observer', 1)];
+  expect(causesOf(...tests)).toEqual([expect.stringMatching(/^group observer /)]);
+  const denial = refused('salaries', ApiKey.Produce, ErrorCode.TOPIC_AUTHORIZATION_FAILED, 4000);
+  expect(causesOf(...tests, denial)).toEqual([expect.stringContaining('salaries')]);
 });
