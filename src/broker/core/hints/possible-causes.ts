@@ -137,7 +137,15 @@ export function possibleCauses(evidence: Evidence): PossibleCause[] {
     .filter((it) => !(isExplained && it.cause === 'skippedRecords' && it.rank > Rank.UNREAD))
     .reverse()
     .sort((a, b) => a.rank - b.rank);
-  return alternating(distinct(sorted, ({ id }) => id));
+  // A consumer that ends leaves records behind in all its partitions.
+  const subjectOf = ({ cause, group, id }: PossibleCause): string =>
+    cause === 'leftUncommitted' ? keyOf(cause, group!) : id;
+  return alternating(
+    distinct(
+      distinct(sorted, ({ id }) => id),
+      subjectOf,
+    ),
+  );
 }
 
 /**

@@ -14,7 +14,7 @@ import type { Delivery, GroupReaders } from './group-readers.ts';
 export type UncommittedRecord = {
   readonly group: string;
   readonly record: RecordPlace;
-  /** Whether the group has committed any offset. Many tests never commit. */
+  /** Whether the group has committed in this topic. Many tests never commit, and some share a group id with others that do. */
   readonly hasCommitted: boolean;
   /** False if the group still has a member. librdkafka keeps one alive after its application's thread has ended. */
   readonly hasLeft: boolean;
@@ -94,8 +94,7 @@ export class UncommittedRecords {
     // Most consumers never commit the offset of a transaction's marker.
     const markerCount = this.transactionalTopics.find(topic) ? 1 : 0;
     if (offset + markerCount >= endOffset) return [];
-    return [
-      { group, record: { topic, partition, offset }, hasCommitted: offsets.length > 0, hasLeft },
-    ];
+    const hasCommitted = offsets.some((it) => it.topic === topic);
+    return [{ group, record: { topic, partition, offset }, hasCommitted, hasLeft }];
   }
 }

@@ -134,3 +134,9 @@ it("omits the skip of a failed test's observer if another cause explains why it 
   const denial = refused('salaries', ApiKey.Produce, ErrorCode.TOPIC_AUTHORIZATION_FAILED, 4000);
   expect(causesOf(...tests, denial)).toEqual([expect.stringContaining('salaries')]);
 });
+
+it('does not blame a group that has committed only in another topic', () => {
+  const offsets = [{ topic: 'refunds', partition: 0, offset: 1 }];
+  const reading = [started('billing', 0), received('billing', 0, 1)];
+  expect(causesOf(...reading, { kind: 'groupLeft', group: 'billing', offsets })).toEqual([]);
+});
