@@ -78,7 +78,19 @@ export type WrittenEvent = OffsetsEvent & {
 };
 
 /** `endOffset` is the high watermark at the last response with records. A size limit may have ended that response earlier. */
-export type ReceivedRange = PartitionOffset & { readonly endOffset: number };
+export type ReceivedRange = PartitionOffset & {
+  readonly endOffset: number;
+  /** The time of that response. */
+  readonly wallMs: number;
+};
+
+/** A connection that has produced has closed. */
+export type WriterClosedEvent = {
+  readonly kind: 'writerClosed';
+  readonly topics: readonly string[];
+  readonly connection: string;
+  readonly wallMs: number;
+};
 
 export type ReceivedEvent = Sender & {
   readonly kind: 'received';
@@ -134,6 +146,7 @@ export type ClientEvent =
   | AutoCreatedEvent
   | CoordinatorEvent
   | WrittenEvent
+  | WriterClosedEvent
   | ConsumerEvent
   /** A client has asked to create or to delete topics. */
   | { readonly kind: 'createTopics'; readonly topics: readonly string[] }

@@ -76,6 +76,9 @@ export class Hints {
         for (const it of [calls, received, skips, uncommitted]) it.onWritten(event);
         typos.onIntended(event.offsets.map(({ topic }) => topic));
         return;
+      case 'writerClosed':
+        uncommitted.onWriterClosed(event);
+        return;
       default:
         this.addConsumerEvent(event);
     }
@@ -124,10 +127,10 @@ export class Hints {
   }
 
   private addConsumerEvent(event: ConsumerEvent): void {
-    const { calls, received, skips, typos, readers, lateMembers } = this;
+    const { calls, received, skips, typos, readers, uncommitted, lateMembers } = this;
     switch (event.kind) {
       case 'join':
-        for (const it of [calls, skips, typos, readers]) it.onJoin(event);
+        for (const it of [calls, skips, typos, readers, uncommitted]) it.onJoin(event);
         return;
       case 'committed':
         for (const it of [calls, skips, readers, lateMembers]) it.onCommitted(event);

@@ -119,7 +119,8 @@ export function possibleCauses(evidence: Evidence): PossibleCause[] {
     ...hints.skips.map((it) => causeOf(skipFinding(it), rankOfSkip(it))),
     ...hints.uncommitted.flatMap((it) => {
       const finding = uncommittedFinding(it);
-      if (it.hasCommitted && it.hasLeft) return causeOf(finding, Rank.UNCOMMITTED);
+      if (it.hasCommitted && it.hasLeft && !it.isTeardown)
+        return causeOf(finding, Rank.UNCOMMITTED);
       if (!isWait) return [];
       if (it.hasCommitted) return causeOf(finding, Rank.BLOCKED);
       // Earlier tests may have read the topic in the same way, so only the latest group counts.

@@ -4,12 +4,17 @@ import type { RecordPlace } from '../why/finding.ts';
 import type { ClusterFacts } from '../why/node-facts.ts';
 import {
   ENTRIES_MAX,
+  type JoinEvent,
   keyOf,
   type PartitionOffset,
   type ReceivedRange,
+  type WriterClosedEvent,
   type WrittenEvent,
 } from './client-events.ts';
 import type { Delivery, GroupReaders } from './group-readers.ts';
+
+/** A test that misses the result of a record waits for at least this long. */
+const WAIT_MS_MIN = 1000;
 
 export type UncommittedRecord = {
   readonly group: string;
@@ -18,8 +23,11 @@ export type UncommittedRecord = {
   readonly hasCommitted: boolean;
   /** False if the group still has a member. librdkafka keeps one alive after its application's thread has ended. */
   readonly hasLeft: boolean;
+  /** Whether the record was the end of a test that had what it needed, and did not wait for the commit. */
+  readonly isTeardown: boolean;
 };
 
+type Writers = { readonly open: Set<string>; closedAtMs: number };
 type GroupRange = ReceivedRange & { readonly group: string; readonly isOngoing: boolean };
 
 export class UncommittedRecords {
@@ -27,13 +35,37 @@ export class UncommittedRecords {
   private readonly ranges: RecentItems<GroupRange> = new RecentItems(ENTRIES_MAX);
   private readonly transactionalTopics: RecentItems<true> = new RecentItems(ENTRIES_MAX);
   private readonly ofDeletedTopics: RecentItems<UncommittedRecord> = new RecentItems(ENTRIES_MAX);
+  private readonly writersByTopic: RecentItems<Writers> = new RecentItems(ENTRIES_MAX);
+  /** The first subscription of each group, or `shared` once a member has had none of those topics. */
+  private readonly topicsByGroup: RecentItems<readonly string[] | 'shared'> = new RecentItems(
+    ENTRIES_MAX,
+  );
 
   constructor(readers: GroupReaders) {
     this.readers = readers;
   }
 
-  onWritten({ offsets, isTransactional }: WrittenEvent): void {
-    if (isTransactional) for (const { topic } of offsets) this.transactionalTopics.put(topic, true);
+  onWritten({ connection, offsets, isTransactional }: WrittenEvent): void {
+    for (const { topic } of offsets) {
+      if (isTransactional) this.transactionalTopics.put(topic, true);
+      const writers = this.writersByTopic.find(topic) ?? { open: new Set(), closedAtMs: 0 };
+      writers.open.add(connection);
+      this.writersByTopic.put(topic, writers);
+    }
+  }
+
+  onWriterClosed({ connection, topics, wallMs }: WriterClosedEvent): void {
+    for (const topic of topics) {
+      const writers = this.writersByTopic.find(topic);
+      if (writers?.open.delete(connection)) writers.closedAtMs = wallMs;
+    }
+  }
+
+  onJoin({ group, topics }: JoinEvent): void {
+    const first = this.topicsByGroup.find(group);
+    if (first === 'shared' || topics.length === 0) return;
+    if (first === undefined) this.topicsByGroup.put(group, topics);
+    else if (!topics.some((it) => first.includes(it))) this.topicsByGroup.put(group, 'shared');
   }
 
   onDelivery({ group, ...range }: Delivery, isOngoing: boolean): void {
@@ -78,6 +110,13 @@ export class UncommittedRecords {
     return [...this.ofDeletedTopics.values(), ...current];
   }
 
+  /** Tests with different topics share the group id, and the topic's producers have closed right after the delivery. */
+  private isTeardown({ group, topic, wallMs }: GroupRange): boolean {
+    const writers = this.writersByTopic.find(topic);
+    if (this.topicsByGroup.find(group) !== 'shared' || writers?.open.size !== 0) return false;
+    return writers.closedAtMs - wallMs < WAIT_MS_MIN;
+  }
+
   private leftBehindIn(range: GroupRange): UncommittedRecord[] {
     const offsets = this.readers.findFinalOffsets(range.group);
     return offsets === undefined ? [] : this.uncommittedIn(range, offsets, true);
@@ -95,6 +134,14 @@ export class UncommittedRecords {
     const markerCount = this.transactionalTopics.find(topic) ? 1 : 0;
     if (offset + markerCount >= endOffset) return [];
     const hasCommitted = offsets.some((it) => it.topic === topic);
-    return [{ group, record: { topic, partition, offset }, hasCommitted, hasLeft }];
+    return [
+      {
+        group,
+        record: { topic, partition, offset },
+        hasCommitted,
+        hasLeft,
+        isTeardown: this.isTeardown(range),
+      },
+    ];
   }
 }

@@ -136,7 +136,7 @@ export class ClientWatch {
   /** Notes a Fetch response with records. */
   onDelivery(connectionId: number, partition: Partition, offset: number): void {
     const from = this.connections.get(connectionId);
-    if (from?.isApplication) noteDelivery(from, partition, offset, this.emit);
+    if (from?.isApplication) noteDelivery(from, partition, offset, this.broker.wallMs, this.emit);
   }
 
   onShareStart(group: string, { topic, partitionIndex }: Partition, offset: number): void {
@@ -149,9 +149,13 @@ export class ClientWatch {
     if (from === undefined) return;
     finishDeliveries(from, this.emit);
     for (const group of from.memberships) this.presence.onLeave(from, group);
+    const { connection } = from.sender;
+    const topics = [...from.writtenTopics];
+    if (topics.length > 0)
+      this.emit({ kind: 'writerClosed', topics, connection, wallMs: this.broker.wallMs });
     if (from.failingSince === null) return;
     const afterMs = this.broker.nowMs - from.failingSince.atMs;
-    this.emit({ kind: 'closed', connection: from.sender.connection, afterMs });
+    this.emit({ kind: 'closed', connection, afterMs });
   }
 
   private onApplicationRequest(
@@ -249,6 +253,7 @@ export class ClientWatch {
         const it = this.findPartition(name, topicId, index);
         if (it?.log == null || it.leaderId !== this.broker.nodeId || from.written.has(it)) continue;
         from.written.add(it);
+        from.writtenTopics.add(it.topic);
         offsets ??= [];
         offsets.push({ topic: it.topic, partition: index, offset: it.log.logEndOffset });
       }

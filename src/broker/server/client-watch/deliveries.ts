@@ -8,17 +8,19 @@ export function noteDelivery(
   from: WatchedConnection,
   partition: Partition,
   offset: number,
+  wallMs: number,
   emit: ClientEventListener,
 ): void {
   const { topic, partitionIndex, highWatermark: endOffset } = partition;
   const known = from.received.get(partition);
   if (known !== undefined && offset >= known.offset && offset <= known.endOffset) {
     known.endOffset = endOffset;
+    known.wallMs = wallMs;
     return;
   }
   if (known !== undefined)
     emit({ kind: 'received', ...from.sender, ranges: [{ ...known }], isOngoing: false });
-  const range = { topic, partition: partitionIndex, offset, endOffset };
+  const range = { topic, partition: partitionIndex, offset, endOffset, wallMs };
   from.received.set(partition, range);
   emit({ kind: 'received', ...from.sender, ranges: [{ ...range }], isOngoing: true });
 }

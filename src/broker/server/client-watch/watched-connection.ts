@@ -35,10 +35,12 @@ export class WatchedConnection {
   /** By API key, the broker's count of errors and the time when a success was last reported. */
   readonly successes: ({ errorCount: number; atMs: number } | undefined)[] = [];
   readonly written: WeakSet<Partition> = new WeakSet();
+  readonly writtenTopics: Set<string> = new Set();
   /** The lowest offset that the connection has fetched from each partition. */
   readonly fetched: WeakMap<Partition, number> = new WeakMap();
   /** The offsets that the connection is receiving from each partition. */
-  readonly received: Map<Partition, PartitionOffset & { endOffset: number }> = new Map();
+  readonly received: Map<Partition, PartitionOffset & { endOffset: number; wallMs: number }> =
+    new Map();
   /** The groups in which the connection belongs to a member. */
   readonly memberships: Set<string> = new Set();
   /** The share group for which the connection has last acquired records. */

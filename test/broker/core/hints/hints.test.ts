@@ -26,7 +26,7 @@ function started(group: string, offset: number): ClientEvent[] {
 }
 
 function received(group: string, offset: number, endOffset: number): ClientEvent[] {
-  const ranges = [{ ...PLACE, offset, endOffset }];
+  const ranges = [{ ...PLACE, offset, endOffset, wallMs: 100 }];
   return [true, false].map((isOngoing) => ({
     kind: 'received',
     ...from(group),
@@ -140,3 +140,33 @@ it('does not blame a group that has committed only in another topic', () => {
   const reading = [started('billing', 0), received('billing', 0, 1)];
   expect(causesOf(...reading, { kind: 'groupLeft', group: 'billing', offsets })).toEqual([]);
 });
+
+it.each([
+  [4000, 1],
+  [150, 0],
+])(
+  'blames a group that tests with different topics share only if its test has waited: until %i ms',
+  (wallMs, count) => {
+    const other: ClientEvent = {
+      kind: 'join',
+      ...from('other'),
+      group: 'test',
+      topics: ['refunds'],
+    };
+    const closed: ClientEvent = {
+      kind: 'writerClosed',
+      connection: 'producer',
+      topics: ['orders'],
+      wallMs,
+    };
+    const reading = [
+      started('test', 0),
+      written(0),
+      received('test', 0, 2),
+      left('test', 1),
+      closed,
+    ];
+    expect(causesOf(other, ...reading)).toHaveLength(count);
+    expect(causesOf(...reading)).toHaveLength(1);
+  },
+);
