@@ -10,6 +10,8 @@ export const FIRST_PRODUCE_WITH_TOPIC_IDS = 13;
 export const FIRST_FETCH_WITH_TOPIC_IDS = 13;
 /** The first Fetch version with the ReplicaState field, which carries the follower's id and broker epoch (KIP-903). */
 export const FIRST_FETCH_WITH_REPLICA_STATE = 15;
+/** Earlier versions have the field for a partition's leader, but none for its address (KIP-951). */
+export const FIRST_FETCH_WITH_LEADER_HINTS = 16;
 export const FIRST_LIST_OFFSETS_WITH_LEADER_EPOCHS = 4;
 /**
  * The first JoinGroup version in which a new member first receives its member id and then joins again with it

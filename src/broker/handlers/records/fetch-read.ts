@@ -4,7 +4,10 @@
  */
 
 import { ErrorCode } from '../../../protocol/error-codes.ts';
-import { FIRST_FETCH_WITH_BATCHES } from '../../../protocol/first-versions.ts';
+import {
+  FIRST_FETCH_WITH_BATCHES,
+  FIRST_FETCH_WITH_LEADER_HINTS,
+} from '../../../protocol/first-versions.ts';
 import type { FetchResponsePartitionData } from '../../../protocol/generated/fetch.ts';
 import type { PartitionLeader } from '../../core/replica/leader.ts';
 import { selectReplica } from '../../core/replica/replica-selector.ts';
@@ -133,7 +136,7 @@ function readItem(
   if (errorCode !== ErrorCode.NONE || log === null) {
     return {
       ...failedPartition(index, errorCode),
-      currentLeader: leaderHint(partition, errorCode),
+      currentLeader: leaderHint(partition, errorCode, plan.apiVersion),
     };
   }
   if (plan.rackId !== '' && partition.leader !== null) {
@@ -397,10 +400,11 @@ function atEndOffset(
 function leaderHint(
   partition: Partition,
   errorCode: ErrorCode,
+  apiVersion: number,
 ): { leaderId: number; leaderEpoch: number } {
   const isMoved =
     errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER || errorCode === ErrorCode.FENCED_LEADER_EPOCH;
-  return isMoved && partition.leaderId >= 0
+  return isMoved && partition.leaderId >= 0 && apiVersion >= FIRST_FETCH_WITH_LEADER_HINTS
     ? { leaderId: partition.leaderId, leaderEpoch: partition.leaderEpoch }
     : NO_LEADER;
 }

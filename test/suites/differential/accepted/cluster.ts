@@ -1,6 +1,7 @@
 /** The accepted differences that need several nodes, or a restart. */
+import { ConfigSource } from '../../../../src/protocol/config/config-source.ts';
 import { isMessage, valuesAt } from '../step.ts';
-import type { Accepted } from './entry.ts';
+import { type Accepted, earlier } from './entry.ts';
 
 export const CLUSTER_DIFFERENCES: readonly Accepted[] = [
   {
@@ -12,5 +13,19 @@ export const CLUSTER_DIFFERENCES: readonly Accepted[] = [
     values: ({ difference: { kafka, odradek }, setup }) =>
       kafka === undefined && isMessage(odradek) && Number(odradek['nodeId']) <= setup.nodeCount,
     when: ({ exchange }) => valuesAt(exchange.kafka, 'nodeEndpoints').length > 0,
+  },
+  {
+    name: 'configs-of-deleted-topic',
+    reason:
+      "Kafka's replay of the metadata log keeps a deleted topic's configs. An old retention or compaction would lose records.",
+    manual: 'A topic with configs is deleted and recreated, and the broker restarts',
+    apis: ['DescribeConfigs'],
+    paths: ['results.configs.value', 'results.configs.configSource'],
+    values: [
+      ['compact', 'delete'],
+      [ConfigSource.DYNAMIC_TOPIC_CONFIG, ConfigSource.DEFAULT_CONFIG],
+    ],
+    when: (scene) => earlier(scene, 'DeleteTopics').some(({ index }) => index < scene.restartIndex),
+    endsSequence: true,
   },
 ];

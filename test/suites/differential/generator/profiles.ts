@@ -168,8 +168,15 @@ export function generate(seed: number, setup: Setup): Step[] {
   open?.(s);
   while (s.steps.length < SEQUENCE_LENGTH) bag[s.below(bag.length)]!(s);
   // The restart comes after enough steps to leave a state behind, and before enough to show it.
-  if (setup.hasRestarts) s.steps.splice(10 + s.below(25), 0, { api: 'Restart' });
-  return s.steps;
+  return setup.hasRestarts ? withRestart(s.steps, 10 + s.below(25)) : s.steps;
+}
+
+/** A restart of Kafka revives the configs of deleted topics, so a sequence that has set configs deletes no topic before it. */
+function withRestart(steps: readonly Step[], position: number): Step[] {
+  const before = steps.slice(0, position);
+  const setsConfigs = /onfigs":\[\{/.test(JSON.stringify(before));
+  const kept = before.filter(({ api }) => !setsConfigs || api !== 'DeleteTopics');
+  return [...kept, { api: 'Restart' }, ...steps.slice(position)];
 }
 
 /** Returns each operation ten times for each unit of its weight. */
