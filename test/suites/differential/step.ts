@@ -37,13 +37,20 @@ export type BatchSpec = {
   readonly sequence?: 'next' | 'repeat' | 'gap' | 'zero';
 };
 
-export type Subscription = { readonly v: number; readonly topics: readonly string[] };
+export type Partitions = readonly { topic: string; partitions: readonly number[] }[];
+
+export type Subscription = {
+  readonly v: number;
+  readonly topics: readonly string[];
+  readonly owned?: Partitions;
+  readonly rackId?: string | null;
+};
 
 /** The contents of a field of bytes or records. */
 export type Payload =
   | { readonly batch: BatchSpec }
   | { readonly subscription: Subscription }
-  | { readonly assignment: readonly { topic: string; partitions: readonly number[] }[] };
+  | { readonly assignment: Partitions; readonly userData?: string | undefined };
 
 /** A string of this many characters. */
 export type LongText = { readonly repeat: number };

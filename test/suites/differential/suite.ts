@@ -22,8 +22,10 @@ import {
   selectByName,
   selectByPattern,
 } from '../../support/suite.js';
+import type { Scene } from './accepted/entry.ts';
 import { Arena } from './arena.ts';
 import { hasProfile } from './generator/profiles.ts';
+import type { Outcome } from './lockstep.ts';
 import { Deployment } from './peers/deployment.ts';
 import { withoutRaces } from './races.ts';
 import { describeExchange, describeFailure } from './report.ts';
@@ -132,8 +134,7 @@ async function check(sequence: StoredSequence): Promise<void> {
   const outcome = await arena.run(sequence.steps);
   if (options.history)
     for (const exchange of outcome.exchanges) console.log(describeExchange(exchange));
-  if (options.record)
-    await record(arena, { ...sequence, steps: withResponses(sequence.steps, outcome) }, sequence);
+  if (options.record) await record(arena, sequence, outcome);
   const problem = findProblem(sequence, outcome);
   if (problem === null) return;
   const isRace =
@@ -144,15 +145,17 @@ async function check(sequence: StoredSequence): Promise<void> {
   );
 }
 
-async function record(
-  arena: Arena,
-  recorded: StoredSequence,
-  { steps }: StoredSequence,
-): Promise<void> {
+async function record(arena: Arena, sequence: StoredSequence, outcome: Outcome): Promise<void> {
+  const { steps } = sequence;
+  const recorded = { ...sequence, steps: withResponses(steps, outcome) };
+  // Requests that still waited when an accepted difference ended the sequence have no recorded response.
+  const hasEnded = outcome.accepted.some(({ entry }) => entry.endsSequence);
+  const isRecorded = ({ exchange }: Scene): boolean =>
+    !hasEnded || recorded.steps[exchange.index]!.kafka !== undefined;
   const checks = Array.from({ length: RECORDING_CHECKS }, () =>
     arena.checkRecording(recorded.steps),
   );
-  const varying = (await Promise.all(checks)).find(({ failures }) => failures.length > 0);
+  const varying = (await Promise.all(checks)).find(({ failures }) => failures.some(isRecorded));
   if (varying !== undefined)
     throw new Error(
       `Kafka does not repeat its own responses (the second is Kafka's too): ${describeFailure(varying.failures)}`,

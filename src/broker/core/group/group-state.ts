@@ -152,6 +152,8 @@ export type RegexReader = { readonly principal: string; readonly clientHost: str
 
 /** The soft state of a consumer, share or streams group. Only consumer groups use the regex fields. */
 export type ModernSoft = {
+  /** The hash of the topics that remain after a member has replaced its regex. It stands in for the stored hash of this epoch. */
+  interimHash?: { readonly groupEpoch: number; readonly hash: bigint };
   /** The version of the cluster metadata that the group epoch reflects. */
   metadataVersion: number;
   /** The timer for the next step of resolving regular expressions. */

@@ -25,7 +25,7 @@ function assignors(s: Script, m: string): readonly string[] {
   const known = s.habit('assignors', () =>
     s.chance(0.3)
       ? ['range', s.pick('roundrobin', 'cooperative-sticky')]
-      : s.some(() => s.pick(...PROTOCOLS), [1, 2, 2, 3]),
+      : [...new Set(s.some(() => s.pick(...PROTOCOLS), [1, 2, 2, 3]))],
   );
   const [first = 'range'] = known;
   const usual = s.habit(`${m} assignors`, () => s.pick(known, known.toReversed()));
@@ -38,11 +38,18 @@ function assignors(s: Script, m: string): readonly string[] {
   );
 }
 
+function protocolType(s: Script): string {
+  return s.habit('protocol type', () => (s.chance(0.08) ? 'connect' : 'consumer'));
+}
+
 function join(s: Script, m: string, id = memberId(s, m), v = joinVersion(s, m)): void {
   if (s.chance(0.15)) s.dropHabit(`${m} subscription`);
   const subscription = s.habit(`${m} subscription`, () => ({
     v: s.pick(0, 1, 2, 3),
     topics: s.some(() => s.existingTopic(), [1, 1, 2]),
+    // A cooperative member keeps its partitions while it joins.
+    owned: s.sometimes([], [{ topic: '~a', partitions: s.pick([0], [1], [0, 1]) }]),
+    rackId: s.sometimes(null, 'r1'),
   }));
   const request = {
     groupId: groupOf(s, m),
@@ -50,7 +57,7 @@ function join(s: Script, m: string, id = memberId(s, m), v = joinVersion(s, m)):
     rebalanceTimeoutMs: LONG_TIMEOUT_MS,
     memberId: id,
     groupInstanceId: instanceId(s, m),
-    protocolType: s.mostly('consumer', 'connect', ''),
+    protocolType: s.mostly(protocolType(s), 'consumer', 'connect', ''),
     reason: s.sometimes(null, 'because'),
     protocols: assignors(s, m).map((name) => ({
       name,
@@ -58,6 +65,17 @@ function join(s: Script, m: string, id = memberId(s, m), v = joinVersion(s, m)):
     })),
   };
   s.add('JoinGroup', request, { actor: m, v });
+}
+
+/** Kafka's count of the protocol stays wrong for as long as the member does, so it has a group of its own. */
+function joinWithRepeatedProtocol(s: Script): void {
+  const request = {
+    groupId: `~repeated${s.steps.length}`,
+    sessionTimeoutMs: LONG_TIMEOUT_MS,
+    protocolType: 'consumer',
+    protocols: ['range', 'sticky', 'range'].map((name) => ({ name, metadata: '' })),
+  };
+  s.add('JoinGroup', request, { v: s.version('JoinGroup', 0, FIRST_VERSION_WITH_ID - 1) });
 }
 
 export function joinAsNewMember(s: Script, m: string): void {
@@ -76,17 +94,18 @@ function identity(s: Script, m: string) {
 }
 
 export function sync(s: Script, m: string): void {
+  const userData = s.habit('user data', () => (s.chance(0.08) ? 'custom' : undefined));
   const assignments = s.mostly(['M0', 'M1'], [], ['M0']).map((other) => ({
     memberId: `$${other}.id`,
     assignment: s.mostly(
-      { assignment: [{ topic: '~a', partitions: [Number(other[1])] }] },
+      { assignment: [{ topic: '~a', partitions: [Number(other[1])] }], userData },
       '',
       'text',
     ),
   }));
   const request = {
     ...identity(s, m),
-    protocolType: s.mostly('consumer', null, 'connect'),
+    protocolType: s.mostly(protocolType(s), null, 'connect'),
     protocolName: s.mostly(`$${m}.protocol`, null, 'roundrobin'),
     assignments,
   };
@@ -108,7 +127,7 @@ function leave(s: Script): void {
 
 export const CLASSIC_OPERATIONS: Record<string, Operation> = {
   NewClassicMember: (s) => joinAsNewMember(s, member(s)),
-  JoinGroup: (s) => join(s, member(s)),
+  JoinGroup: (s) => (s.chance(0.01) ? joinWithRepeatedProtocol(s) : join(s, member(s))),
   SyncGroup: (s) => sync(s, member(s)),
   Rebalance: (s) => {
     const order = s.pick(['M0', 'M1'], ['M1', 'M0']);

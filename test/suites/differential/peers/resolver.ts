@@ -7,7 +7,13 @@ import {
 import type { Field } from '../../../../src/protocol/generator/parse-schema.ts';
 import { schemaOf } from '../../../simulator/messages.ts';
 import type { Message } from '../../../support/tcp-client.ts';
-import { isMessage, type Payload, type RequestStep, type Subscription } from '../step.ts';
+import {
+  isMessage,
+  type Partitions,
+  type Payload,
+  type RequestStep,
+  type Subscription,
+} from '../step.ts';
 import type { Actor, Actors } from './actors.ts';
 import type { Batches } from './batches.ts';
 import type { Names } from './names.ts';
@@ -64,28 +70,32 @@ function resolvePayload(
   if (typeof payload === 'string') return Buffer.from(payload);
   if ('subscription' in payload) return encodeSubscription(payload.subscription, names);
   if ('assignment' in payload) {
-    const assignedPartitions = payload.assignment.map(({ topic, partitions }) => ({
-      topic: names.expand(topic),
-      partitions: [...partitions],
-    }));
-    return encodeEmbedded(
-      { assignedPartitions, userData: null },
-      0,
-      writeConsumerProtocolAssignment,
-    );
+    const assignedPartitions = resolvePartitions(payload.assignment, names);
+    const userData = payload.userData === undefined ? null : Buffer.from(payload.userData);
+    return encodeEmbedded({ assignedPartitions, userData }, 0, writeConsumerProtocolAssignment);
   }
   const [, topic, partition] = parents as [Message, Message, Message];
   const name = String(topic['name'] ?? topic['topicId']).replace(/^\$\w+:/, '');
   return batches.build(payload.batch, `${name}:${partition['index'] ?? 0}`);
 }
 
-function encodeSubscription({ v, topics }: Subscription, names: Names): Buffer {
+function resolvePartitions(topics: Partitions, names: Names) {
+  return topics.map(({ topic, partitions }) => ({
+    topic: names.expand(topic),
+    partitions: [...partitions],
+  }));
+}
+
+function encodeSubscription(
+  { v, topics, owned = [], rackId = null }: Subscription,
+  names: Names,
+): Buffer {
   const subscription = {
     topics: topics.map((topic) => names.expand(topic)),
     userData: null,
-    ownedPartitions: [],
+    ownedPartitions: resolvePartitions(owned, names),
     generationId: -1,
-    rackId: null,
+    rackId,
   };
   return encodeEmbedded(subscription, v, writeConsumerProtocolSubscription);
 }

@@ -11,6 +11,8 @@ import type { Uuid } from '../../../../base/uuid.ts';
 import type { Assignment } from '../modern/assignment.ts';
 import type { AssignorInput, AssignorMember, AssignorOutput } from './assignor.ts';
 
+export type TopicPartition = { readonly topicId: Uuid; readonly partition: number };
+
 export class AssignmentDraft {
   readonly members: readonly AssignorMember[];
   /** How many partitions each member has. */
@@ -98,16 +100,15 @@ export class AssignmentDraft {
     return partition;
   }
 
-  /** Removes partitions from the member until it has at most `size`, starting with its last topic. */
-  shrinkTo(index: number, size: number): void {
-    if (this.sizes[index]! <= size) return;
-    const topicIds = [...this.topicsOf(index)];
-    for (let i = topicIds.length - 1; i >= 0; i--) {
-      const topicId = topicIds[i]!;
-      while (this.sizes[index]! > size && this.countOf(index, topicId) > 0) {
-        this.takeOne(index, topicId);
-      }
+  /** Removes the member's last partitions until it has at most `size`, and returns them in their order. */
+  shrinkTo(index: number, size: number): TopicPartition[] {
+    const removed: TopicPartition[] = [];
+    if (this.sizes[index]! <= size) return removed;
+    for (const topicId of [...this.topicsOf(index)].reverse()) {
+      while (this.sizes[index]! > size && this.countOf(index, topicId) > 0)
+        removed.push({ topicId, partition: this.takeOne(index, topicId) });
     }
+    return removed.reverse();
   }
 
   /** Makes `takeOne` remove the member's highest partitions of the topic first. */

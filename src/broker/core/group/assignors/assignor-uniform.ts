@@ -3,11 +3,10 @@
  * Members keep their partitions as far as possible, but balance takes priority over stickiness.
  *
  * Like Apache Kafka's, it is not rack-aware. When the partitions do not divide evenly, the extra ones go first to members
- * that already have an extra partition.
+ * that already have an extra partition, and then to the last members.
  */
-import type { Uuid } from '../../../../base/uuid.ts';
 import type { Assignor, AssignorInput, AssignorOutput } from './assignor.ts';
-import { AssignmentDraft } from './assignor-draft.ts';
+import { AssignmentDraft, type TopicPartition } from './assignor-draft.ts';
 import { assignHeterogeneous } from './assignor-heterogeneous.ts';
 
 export const uniformAssignor: Assignor = { name: 'uniform', assign };
@@ -16,54 +15,31 @@ function assign(input: AssignorInput): AssignorOutput {
   return input.isHomogeneous ? assignHomogeneous(input) : assignHeterogeneous(input);
 }
 
-type MemberCapacity = { readonly index: number; missing: number };
-
 function assignHomogeneous(input: AssignorInput): AssignorOutput {
   const draft = new AssignmentDraft(input);
   const memberCount = draft.members.length;
   if (memberCount === 0) return draft.finish();
-  const { topicIds } = draft.members[0]!;
+  const free: TopicPartition[] = [];
   let total = 0;
-  for (const topicId of topicIds) total += input.partitionCountByTopic.get(topicId)!;
+  for (const topicId of draft.members[0]!.topicIds) {
+    const count = input.partitionCountByTopic.get(topicId)!;
+    total += count;
+    for (let partition = 0; partition < count; partition++)
+      if (!draft.isTaken(topicId, partition)) free.push({ topicId, partition });
+  }
   const quota = Math.floor(total / memberCount);
   let extras = total % memberCount;
-  const rooms: MemberCapacity[] = [];
-  for (let index = 0; index < memberCount; index++) {
-    const size = draft.sizes[index]!;
-    if (size > quota && extras > 0) {
-      extras--;
-      draft.shrinkTo(index, quota + 1);
-    } else {
-      draft.shrinkTo(index, quota);
-      rooms.push({ index, missing: quota - draft.sizes[index]! });
-    }
+  const quotas = draft.sizes.map((size, index) => {
+    const hasExtra = extras > 0 && (size > quota || extras === memberCount - index);
+    if (hasExtra) extras--;
+    return hasExtra ? quota + 1 : quota;
+  });
+  for (let index = 0; index < memberCount; index++)
+    for (const revoked of draft.shrinkTo(index, quotas[index]!)) free.push(revoked);
+  let index = 0;
+  for (const { topicId, partition } of free) {
+    while (draft.sizes[index] === quotas[index]) index++;
+    draft.give(index, topicId, partition);
   }
-  // Give the remainder of an uneven division to the members that lack the most partitions, so that members that already
-  // have their quota stay unchanged if possible.
-  rooms.sort((a, b) => b.missing - a.missing);
-  for (const room of rooms) {
-    if (extras === 0) break;
-    extras--;
-    room.missing++;
-  }
-  fillCapacities(input, draft, topicIds, rooms);
   return draft.finish();
-}
-
-function fillCapacities(
-  input: AssignorInput,
-  draft: AssignmentDraft,
-  topicIds: ReadonlySet<Uuid>,
-  rooms: readonly MemberCapacity[],
-): void {
-  let next = 0;
-  for (const topicId of topicIds) {
-    const count = input.partitionCountByTopic.get(topicId)!;
-    for (let partition = 0; partition < count; partition++) {
-      if (draft.isTaken(topicId, partition)) continue;
-      while (rooms[next]!.missing === 0) next++;
-      rooms[next]!.missing--;
-      draft.give(rooms[next]!.index, topicId, partition);
-    }
-  }
 }

@@ -85,8 +85,11 @@ export function join(d: Decision, command: JoinCommand): void {
     }
     if (memberId !== '') {
       // Its offsets pass to a classic group. (Apache Kafka hides them until the group is created again.)
-      if (d.hard.offsetsByGroup.has(groupId) || hasPendingOffsetsOf(d.hard, groupId))
-        groupById.set(groupId, newClassicGroup(groupId, d.wallMs));
+      if (d.hard.offsetsByGroup.has(groupId) || hasPendingOffsetsOf(d.hard, groupId)) {
+        const heir = newClassicGroup(groupId, d.wallMs);
+        groupById.set(groupId, heir);
+        persistNewGroup(d, heir);
+      }
       refuse(d, command, memberId, ErrorCode.UNKNOWN_MEMBER_ID);
       return;
     }

@@ -3,14 +3,17 @@
  * Unlike in other modern groups (modern-epochs.ts), members vote for the assignor and may subscribe by regular
  * expression.
  */
+import { inHashOrder } from '../../../../base/text/java-hash.ts';
 import type { Uuid } from '../../../../base/uuid.ts';
 import type { Assignor, AssignorInput, AssignorMember } from '../assignors/assignor.ts';
 import { rangeAssignor } from '../assignors/assignor-range.ts';
 import { uniformAssignor } from '../assignors/assignor-uniform.ts';
 import type { ConsumerWorkingState, Decision } from '../group-state.ts';
 import { EMPTY_TARGET, isSameTarget } from '../modern/assignment.ts';
+import { modernSoftOf } from '../modern/member-timers.ts';
 import {
   hashOfTopics,
+  hasMetadataExpired,
   isWithinAssignmentInterval,
   markMetadataCurrent,
   targetRecords,
@@ -23,6 +26,24 @@ const assignors: readonly Assignor[] = [uniformAssignor, rangeAssignor];
 export function bumpGroupEpoch(work: ConsumerWorkingState, metadataHash: bigint): void {
   const value = { groupEpoch: work.group.groupEpoch + 1, metadataHash };
   emit(work, { kind: 'consumerGroup', groupId: work.groupId, value });
+}
+
+/** Returns true if the group's own topics have changed since its metadata hash was last computed. */
+export function haveTopicsChanged({ d, groupId, group }: ConsumerWorkingState): boolean {
+  if (!hasMetadataExpired(d, groupId)) return false;
+  const { interimHash } = modernSoftOf(d.soft, groupId);
+  const known =
+    interimHash?.groupEpoch === group.groupEpoch ? interimHash.hash : group.metadataHash;
+  if (group.hasPartitionMetadata || hashOfTopics(d, subscribedTopicNames(group)) !== known)
+    return true;
+  markMetadataCurrent(d, groupId);
+  return false;
+}
+
+/** Keeps the loss of a replaced regex's topics from bumping the epoch before the new regex is resolved. */
+export function deferBump({ d, groupId, group }: ConsumerWorkingState): void {
+  const hash = hashOfTopics(d, subscribedTopicNames(group));
+  modernSoftOf(d.soft, groupId).interimHash = { groupEpoch: group.groupEpoch, hash };
 }
 
 /**
@@ -86,7 +107,9 @@ function assignorInput(d: Decision, group: ConsumerGroupView): AssignorInput {
   const memberById: Map<string, AssignorMember> = new Map();
   const partitionCountByTopic: Map<Uuid, number> = new Map();
   const idsBySubscription: Map<string, ReadonlySet<Uuid>> = new Map();
-  for (const [memberId, member] of group.memberById) {
+  // The order of the members decides among equally good assignments, so it is Apache Kafka's.
+  for (const memberId of inHashOrder(group.memberById.keys())) {
+    const member = group.memberById.get(memberId)!;
     const key = subscriptionKey(member);
     let topicIds = idsBySubscription.get(key);
     if (topicIds === undefined) {

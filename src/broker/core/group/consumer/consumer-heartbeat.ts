@@ -11,7 +11,6 @@ import type { ConsumerWorkingState, Decision } from '../group-state.ts';
 import { isSameList } from '../modern/assignment.ts';
 import { groupTimeouts } from '../modern/group-timeouts.ts';
 import { scheduleMember } from '../modern/member-timers.ts';
-import { hasMetadataExpired } from '../modern/modern-epochs.ts';
 import {
   JOIN_GROUP_EPOCH,
   LEAVE_GROUP_EPOCH,
@@ -27,6 +26,8 @@ import {
   refusal,
 } from '../modern/refusal.ts';
 import {
+  deferBump,
+  haveTopicsChanged,
   preferredAssignor,
   updateSubscriptionMetadata,
   updateTargetAssignment,
@@ -206,6 +207,7 @@ export function applyMetadata(
   metadata: ConsumerMemberMetadata,
   principal: string,
 ): boolean {
+  const hasOtherTopics = haveTopicsChanged(work);
   const assignorBefore = mayChangeAssignor(work, before, metadata)
     ? preferredAssignor(work.d, work.group)
     : null;
@@ -223,8 +225,8 @@ export function applyMetadata(
   // Do not bump the group epoch for a new regex whose matching topics are not known yet. `resolveRegexes` bumps it
   // later.
   const mustBump = namesChanged || hasOtherAssignor || regexChange === 'updatedAndResolved';
-  if (mustBump || hasMetadataExpired(work.d, work.groupId))
-    updateSubscriptionMetadata(work, mustBump);
+  if (mustBump || hasOtherTopics) updateSubscriptionMetadata(work, mustBump);
+  else if (regexChange === 'updated') deferBump(work);
   return namesChanged || regexChange !== 'none';
 }
 

@@ -169,10 +169,10 @@ function readMembers(d: Decision, classic: ClassicGroup): Map<string, Upgraded> 
   const taken: Set<string> = new Set();
   for (const member of classic.memberById.values()) {
     const assignment = readAssignment(member.assignment);
-    // Use the member's preferred protocol if the group has not completed its first generation and so has not chosen
-    // one.
-    const protocol = classic.protocolName ?? member.protocols[0]?.name ?? null;
-    const subscription = readSubscription(memberMetadata(member, protocol));
+    // During a rebalance, the group may have no protocol yet, or one that this member has just given up.
+    const protocol =
+      member.protocols.find(({ name }) => name === classic.protocolName) ?? member.protocols[0]!;
+    const subscription = readSubscription(protocol.metadata);
     if (assignment === undefined || subscription === undefined) {
       return 'the embedded consumer protocol is malformed.';
     }

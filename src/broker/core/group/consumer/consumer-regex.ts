@@ -113,7 +113,7 @@ const SLICE_PAUSE_MS = 1;
 
 /**
  * Runs one step of resolving the group's regex subscriptions: matches a limited number of topic names against one
- * regex, and schedules the next step. The group epoch is normally bumped after the last regex. Until then, the stored
+ * regex, and schedules the next step. The group epoch is bumped after the last regex. Until then, the stored
  * metadata hash is outdated, which tells a new coordinator after a failover that the bump is still due.
  */
 export function resolveRegexes(d: Decision, groupId: string): void {
@@ -132,12 +132,14 @@ export function resolveRegexes(d: Decision, groupId: string): void {
   if (!isDone) return;
   const hasChanged = isSubscribed && storeTopics(work, matching);
   const metadataHash = hashOfTopics(d, subscribedTopicNames(work.group));
-  // `isHidden`: this regex now matches different topics, but the group's overall topics, and so its hash, are
-  // unchanged.
-  const isHidden = hasChanged && metadataHash === work.group.metadataHash;
-  if (isHidden || (isLast && metadataHash !== work.group.metadataHash)) {
+  const isSameHash = metadataHash === work.group.metadataHash;
+  if (isLast && (hasChanged || !isSameHash)) {
     bumpGroupEpoch(work, metadataHash);
     markMetadataCurrent(d, groupId);
+  } else if (hasChanged && isSameHash) {
+    // This regex matches other topics, but the group as a whole does not. Only another hash shows that a bump is due.
+    const value = { groupEpoch: work.group.groupEpoch, metadataHash: ~metadataHash };
+    emit(work, { kind: 'consumerGroup', groupId, value });
   }
 }
 
