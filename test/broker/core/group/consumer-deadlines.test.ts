@@ -139,6 +139,16 @@ it('computes an assignment no more often than its interval allows', () => {
   expect(bench.beat('m2', { memberEpoch: 2 }).memberEpoch).toBe(3);
 });
 
+it('keeps its epoch while two members ask for different assignors, except in strict mode', () => {
+  const epochAfterHeartbeat = (favoursRequester: boolean): number => {
+    const bench = new Bench({ favoursRequester });
+    const { memberEpoch } = bench.beat('m1', { serverAssignor: 'range' });
+    bench.beat('m2', { serverAssignor: 'uniform' });
+    return bench.beat('m1', { memberEpoch, topicPartitions: [] }).memberEpoch;
+  };
+  expect([epochAfterHeartbeat(false), epochAfterHeartbeat(true)]).toEqual([3, 4]);
+});
+
 it('resolves expressions again when there are new topics', () => {
   const bench = new Bench();
   const regex = { subscribedTopicNames: null, subscribedTopicRegex: '[a-z]' };

@@ -2,7 +2,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import { NO_RESPONSE } from '../peers/peer.ts';
 import { isMessage, type RequestStep, valuesAt } from '../step.ts';
-import { type Accepted, type Exchange, earlier, requested, type Scene } from './entry.ts';
+import {
+  type Accepted,
+  type Exchange,
+  earlier,
+  kafkaMessage,
+  requested,
+  type Scene,
+} from './entry.ts';
 
 const LEAVE_EPOCH = -1;
 /** No sequence has enough steps to reach this epoch. */
@@ -276,6 +283,20 @@ export const GROUP_DIFFERENCES: readonly Accepted[] = [
       ['UNKNOWN_SERVER_ERROR', 'INVALID_REGULAR_EXPRESSION'],
     ],
     when: (scene) => requested(scene, 'memberEpoch').includes(0) && hasDroppedProtocol(scene),
+    endsSequence: true,
+  },
+  {
+    name: 'downgrade-without-subscription',
+    reason:
+      "Kafka refuses the request that would downgrade a group if a member's metadata for the chosen protocol is empty. Every consumer sends a subscription.",
+    apis: ['ConsumerGroupHeartbeat', 'JoinGroup', 'LeaveGroup'],
+    paths: ['errorCode'],
+    values: [['GROUP_ID_NOT_FOUND', 'NONE']],
+    // Only ConsumerGroupHeartbeat has an error message.
+    when: (scene) =>
+      scene.exchange.step.api === 'ConsumerGroupHeartbeat'
+        ? /^Cannot downgrade .*: Buffer underflow/.test(kafkaMessage(scene))
+        : valuesAt(scene, 'sent.request.protocols.metadata').includes(''),
     endsSequence: true,
   },
 ];
