@@ -15,21 +15,20 @@ const LEAVE_EPOCH = -1;
 /** No sequence has enough steps to reach this epoch. */
 const EPOCH_MAX = 100;
 
-/** Returns the request that has ended the wait of this exchange, if it went to the same group. */
-function waker({ exchange, sent }: Scene): RequestStep | undefined {
-  const last = sent.at(-1) as RequestStep;
-  const isSameGroup = last.request['groupId'] === exchange.step.request['groupId'];
-  return exchange.waitsFor > 0 && isSameGroup ? last : undefined;
+/** Returns the requests to the same group that were sent while this one waited. */
+function sentDuringWait({ exchange: { step, index }, sent }: Scene): RequestStep[] {
+  const later = sent.slice(index + 1).filter((it) => it.api !== 'Restart');
+  return later.filter(({ request }) => request['groupId'] === step.request['groupId']);
 }
 
 function isRepeated(scene: Scene): boolean {
   const { step, odradek } = scene.exchange;
-  const next = waker(scene);
   return (
     odradek['errorCode'] === 'REBALANCE_IN_PROGRESS' &&
-    next?.api === step.api &&
-    next.actor === step.actor &&
-    next.request['memberId'] !== ''
+    sentDuringWait(scene).some(
+      ({ api, actor, request }) =>
+        api === step.api && actor === step.actor && request['memberId'] !== '',
+    )
   );
 }
 
@@ -192,7 +191,7 @@ export const GROUP_DIFFERENCES: readonly Accepted[] = [
     paths: ['outcome'],
     values: [[NO_RESPONSE, 'response']],
     when: (scene) =>
-      waker(scene)?.api === 'LeaveGroup' &&
+      sentDuringWait(scene).some(({ api }) => api === 'LeaveGroup') &&
       scene.exchange.odradek['errorCode'] === 'UNKNOWN_MEMBER_ID',
   },
   {
