@@ -82,6 +82,7 @@ it.each([
       message: null,
       isRetriedHere: true,
       isOfConsumer: false,
+      wallMs: 0,
     });
     const causes = possibleCauses({
       hints: hints.findings(null),
@@ -111,6 +112,7 @@ it.each([
     message: null,
     isRetriedHere: false,
     isOfConsumer: true,
+    wallMs: 0,
   });
   hints.add({ ...sender, kind: 'success', connection: '2', principal, apiKey, topics: ['orders'] });
   expect(hints.findings(null).errors).toHaveLength(count);

@@ -1,6 +1,9 @@
 /** A client that has finished is not stuck, although its errors still explain a failure. */
 import { expect, it } from 'vitest';
+import { Hints } from '../../../src/broker/core/hints/hints.ts';
+import { possibleCauses } from '../../../src/broker/core/hints/possible-causes.ts';
 import { currentFindings, failureFindings } from '../../../src/broker/core/why/findings.ts';
+import { localFacts } from '../../../src/broker/inspect/why.ts';
 import { startBroker } from '../../../src/index.ts';
 import { runCommand } from '../../cli/run-command.ts';
 import type { SimBroker } from '../../simulator/sim-broker.ts';
@@ -134,6 +137,21 @@ it('lists a consumer that retried a record while it may be restarting, and no lo
   expect(findings(sim)).toEqual([]);
   expect(findings(sim, failureFindings)).toEqual(['reader stuckRecord']);
   expect(why(sim, 'reader').sentence).toMatch(/^reader was stuck at offset 0 of orders-0/);
+  const causes = (): string[] => {
+    const clock = { nowMs: () => sim.clock.nowMs, wallMs: () => sim.clock.wallMs };
+    const facts = { nodes: [...localFacts(sim.broker, clock)], missing: [] };
+    return possibleCauses({ hints: new Hints().findings(facts), facts, includesAudit: false }).map(
+      ({ cause }) => cause,
+    );
+  };
+  expect(causes()).toEqual(['stuckRecord']);
+  findCoordinator(sim, 'billing');
+  new NamedClient(sim, 'successor').request('OffsetCommit', 8, {
+    groupId: 'billing',
+    generationIdOrMemberEpoch: -1,
+    topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, committedOffset: 1 }] }],
+  });
+  expect(causes()).toEqual([]);
 });
 
 it("leaves a service's client and group out of a failure report, but not out of odradek why", () => {

@@ -31,6 +31,7 @@ export type ErrorEvent = Sender & {
   readonly isRetriedHere: boolean;
   /** Whether the connection has sent a request that a producer would not. */
   readonly isOfConsumer: boolean;
+  readonly wallMs: number;
 };
 
 export type SuccessEvent = Sender & {
@@ -103,6 +104,7 @@ export type ReceivedEvent = Sender & {
 export type GroupLeftEvent = {
   readonly kind: 'groupLeft';
   readonly group: string;
+  readonly wallMs: number;
   /** The group's committed offsets. */
   readonly offsets: readonly PartitionOffset[];
 };

@@ -56,9 +56,9 @@ export class GroupReaders {
     this.leftGroups.put(event.group, event);
   }
 
-  /** Returns the committed offsets of a group whose members have all left, and undefined for any other group. */
-  findFinalOffsets(group: string): readonly PartitionOffset[] | undefined {
-    return this.leftGroups.find(group)?.offsets;
+  /** Returns undefined unless the group's members have all left. */
+  findDeparture(group: string): GroupLeftEvent | undefined {
+    return this.leftGroups.find(group);
   }
 
   /** Omits what the last Fetch request of a closed consumer has got, because the application never sees those records. */

@@ -106,11 +106,11 @@ export function misspellingFinding(misspelling: Misspelling, isPast: boolean): F
   return { cause: 'misspelledTopic', sentence, topic, ...(group && { group }) };
 }
 
-export function uncommittedFinding({ group, record, hasLeft }: UncommittedRecord): Finding {
+export function uncommittedFinding({ group, record, leftAtMs }: UncommittedRecord): Finding {
   const { topic, partition, offset } = record;
   const sentence =
     `group ${formatName(group)} received offset ${offset} of ${formatPartition(topic, partition)}, ` +
-    (hasLeft ? 'and left without a commit' : 'and has not committed it');
+    (leftAtMs !== null ? 'and left without a commit' : 'and has not committed it');
   return { cause: 'leftUncommitted', sentence, topic, group, record };
 }
 

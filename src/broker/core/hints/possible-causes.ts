@@ -5,7 +5,13 @@
 import { ApiKey } from '../../../protocol/api-keys.ts';
 import { ErrorCode, errorName } from '../../../protocol/error-codes.ts';
 import type { Cause, Explanation, Reason } from '../why/explanation.ts';
-import { type Advice, type Finding, missingTopicFinding, renderFinding } from '../why/finding.ts';
+import {
+  type Advice,
+  type Finding,
+  missingTopicFinding,
+  type RecordPlace,
+  renderFinding,
+} from '../why/finding.ts';
 import { failureFindings, withoutTeardown } from '../why/findings.ts';
 import { formatName, numberText } from '../why/formatting.ts';
 import type { ClusterFacts } from '../why/node-facts.ts';
@@ -28,6 +34,8 @@ import type { Skip } from './skipped-records.ts';
 const LISTED_MAX = 5;
 /** A rebalance that has lasted less than this has not blocked a test yet. */
 const REBALANCE_MS = 1000;
+/** A consumer that an error ends leaves its group within this time. */
+const SHUTDOWN_MS = 2000;
 
 /**
  * The likelihood of a cause, highest first. A problem that no client is told about comes before an error, because healthy
@@ -115,11 +123,11 @@ export function possibleCauses(evidence: Evidence): PossibleCause[] {
   const found = [
     ...reasons.flatMap((it) => causeOfReason(it, hints, isMissing) ?? []),
     ...hints.lateMembers.map((it) => causeOf(lateMemberFinding(it), Rank.TIMING)),
-    ...hints.errors.map((it) => causeOfError(it, reasons, isMissing)),
+    ...hints.errors.map((it) => causeOfError(it, rankOfError(it, hints), reasons, isMissing)),
     ...hints.skips.map((it) => causeOf(skipFinding(it), rankOfSkip(it))),
     ...hints.uncommitted.flatMap((it) => {
       const finding = uncommittedFinding(it);
-      if (it.hasCommitted && it.hasLeft && !it.isTeardown)
+      if (it.hasCommitted && it.leftAtMs !== null && !it.isTeardown)
         return causeOf(finding, Rank.UNCOMMITTED);
       if (!isWait) return [];
       if (it.hasCommitted) return causeOf(finding, Rank.BLOCKED);
@@ -196,16 +204,26 @@ function causeOf(finding: Finding, rank: number, id: string = idOf(finding)): Po
 }
 
 /** Returns the reasons of `odradek why`. The most important one comes last. */
-function reasonsOf({ facts, includesAudit, agoMsMax = Infinity }: Evidence): Reason[] {
+function reasonsOf({ hints, facts, includesAudit, agoMsMax = Infinity }: Evidence): Reason[] {
   if (facts === null) return [];
   const groups = facts.nodes.flatMap((it) => it.groups);
   const settling = new Set(
     groups.filter(({ stateMs }) => (stateMs ?? Infinity) < REBALANCE_MS).map((it) => it.groupId),
   );
+  const commits = groups.flatMap((it) => it.offsets);
+  // A consumer that has retried a record and then left is no longer stuck if its group has committed beyond that record.
+  const isOvercome = ({ cause, hasLeft, record }: Reason): boolean => {
+    if (cause !== 'stuckRecord' || !hasLeft || record === undefined) return false;
+    const isHere = (it: RecordPlace): boolean =>
+      it.topic === record.topic && it.partition === record.partition;
+    const positions = [...commits, ...hints.uncommitted.map((it) => it.record)].filter(isHere);
+    return positions.length > 0 && positions.every(({ offset }) => offset > record.offset);
+  };
   return failureFindings(withoutTeardown(explainAll(facts), groups))
     .flatMap(namedReasons)
     .filter(({ cause }) => includesAudit || (cause !== 'auditLoss' && cause !== 'auditRisk'))
     .filter(({ cause, group = '' }) => cause !== 'rebalance' || !settling.has(group))
+    .filter((it) => !isOvercome(it))
     .filter(({ agoMs = 0 }) => agoMs <= agoMsMax)
     .reverse();
 }
@@ -233,11 +251,11 @@ function causeOfReason(
 
 function causeOfError(
   error: LastResponse,
+  rank: number,
   reasons: readonly Reason[],
   isMissing: (topic: string) => boolean,
 ): PossibleCause {
   const { clientId, errorCode, topic, likelyTopic } = error;
-  const rank = rankOfError(error);
   const isGone = errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && isMissing(topic ?? '');
   if (topic !== null && (isGone || missingTopicOf(error) !== null)) {
     const options = { isPast: !isMissing(topic), likelyTopic };
@@ -261,10 +279,19 @@ function explains({ response, topic, group }: Reason, error: ErrorEvent): boolea
   return isSame(topic, error.topic) && isSame(group, error.group);
 }
 
-function rankOfError(error: LastResponse): number {
+function rankOfError(error: LastResponse, { uncommitted }: HintFindings): number {
   if (!DATA_APIS.has(error.apiKey)) return Rank.ADMIN_ERROR;
   const isOfSubscription = error.isOfConsumer || missingTopicOf(error) !== null;
-  return error.hasClosedPromptly && !isOfSubscription ? Rank.EXPECTED_ERROR : Rank.ERROR;
+  if (!error.hasClosedPromptly || isOfSubscription) return Rank.ERROR;
+  // An application that fails to write its output also ends at once, but leaves its input uncommitted.
+  const hasEndedConsumer = uncommitted.some(
+    ({ receivedAtMs, leftAtMs }) =>
+      leftAtMs !== null &&
+      receivedAtMs <= error.wallMs &&
+      error.wallMs <= leftAtMs &&
+      leftAtMs - error.wallMs < SHUTDOWN_MS,
+  );
+  return hasEndedConsumer ? Rank.ERROR : Rank.EXPECTED_ERROR;
 }
 
 function rankOfSkip({ hasReceived, isClaimed }: Skip): number {

@@ -21,8 +21,9 @@ export type UncommittedRecord = {
   readonly record: RecordPlace;
   /** Whether the group has committed in this topic. Many tests never commit, and some share a group id with others that do. */
   readonly hasCommitted: boolean;
-  /** False if the group still has a member. librdkafka keeps one alive after its application's thread has ended. */
-  readonly hasLeft: boolean;
+  readonly receivedAtMs: number;
+  /** Null if the group still has a member. librdkafka keeps one alive after its application's thread has ended. */
+  readonly leftAtMs: number | null;
   /** Whether the record was the end of a test that had what it needed, and did not wait for the commit. */
   readonly isTeardown: boolean;
 };
@@ -100,12 +101,12 @@ export class UncommittedRecords {
     );
     const current = [...this.ranges.values()].flatMap((range) => {
       const offsets = offsetsByGroup.get(range.group);
-      if (offsets === undefined || this.readers.findFinalOffsets(range.group))
+      if (offsets === undefined || this.readers.findDeparture(range.group))
         return this.leftBehindIn(range);
       const end = range.isOngoing
         ? endByPartition.get(keyOf(range.topic, range.partition))
         : undefined;
-      return this.uncommittedIn({ ...range, endOffset: end ?? range.endOffset }, offsets, false);
+      return this.uncommittedIn({ ...range, endOffset: end ?? range.endOffset }, offsets, null);
     });
     return [...this.ofDeletedTopics.values(), ...current];
   }
@@ -118,14 +119,14 @@ export class UncommittedRecords {
   }
 
   private leftBehindIn(range: GroupRange): UncommittedRecord[] {
-    const offsets = this.readers.findFinalOffsets(range.group);
-    return offsets === undefined ? [] : this.uncommittedIn(range, offsets, true);
+    const left = this.readers.findDeparture(range.group);
+    return left === undefined ? [] : this.uncommittedIn(range, left.offsets, left.wallMs);
   }
 
   private uncommittedIn(
     range: GroupRange,
     offsets: readonly PartitionOffset[],
-    hasLeft: boolean,
+    leftAtMs: number | null,
   ): UncommittedRecord[] {
     const { group, topic, partition, endOffset } = range;
     const committed = offsets.find((it) => it.topic === topic && it.partition === partition);
@@ -139,7 +140,8 @@ export class UncommittedRecords {
         group,
         record: { topic, partition, offset },
         hasCommitted,
-        hasLeft,
+        receivedAtMs: range.wallMs,
+        leftAtMs,
         isTeardown: this.isTeardown(range),
       },
     ];

@@ -42,7 +42,7 @@ export class GroupPresence {
     const offsets = groups.statusOf(group, nowMs, wallMs)?.offsets;
     if (offsets === undefined) return;
     this.leftGroups.put(group, true);
-    this.emit({ kind: 'groupLeft', group, offsets });
+    this.emit({ kind: 'groupLeft', group, offsets, wallMs });
   }
 
   private activate(group: string): void {

@@ -54,6 +54,7 @@ export class Outcomes {
       partition: error.partition,
       group: from.group,
       message: error.message?.slice(0, MESSAGE_CHARS_MAX) ?? null,
+      wallMs: this.node.wallMs,
       isOfConsumer: from.isOfConsumer,
       isRetriedHere:
         apiKey === ApiKey.Metadata && hasOneBroker && hasTrait(from.library, 'keepsConnection'),

@@ -36,7 +36,7 @@ function received(group: string, offset: number, endOffset: number): ClientEvent
 }
 
 function left(group: string, committed: number): ClientEvent {
-  return { kind: 'groupLeft', group, offsets: at(committed) };
+  return { kind: 'groupLeft', group, offsets: at(committed), wallMs: 200 };
 }
 
 function causesOf(...events: (ClientEvent | ClientEvent[])[]): string[] {
@@ -98,6 +98,7 @@ function refused(
   apiKey: number,
   errorCode: ErrorCode,
   closedAfterMs: number,
+  wallMs = 0,
 ): ClientEvent[] {
   const error = {
     apiKey,
@@ -109,7 +110,14 @@ function refused(
     principal: 'User:shop',
   };
   return [
-    { kind: 'error', ...from(connection), ...error, isRetriedHere: false, isOfConsumer: false },
+    {
+      kind: 'error',
+      ...from(connection),
+      ...error,
+      isRetriedHere: false,
+      isOfConsumer: false,
+      wallMs,
+    },
     { kind: 'closed', connection, afterMs: closedAfterMs },
   ];
 }
@@ -138,7 +146,9 @@ it("omits the skip of a failed test's observer if another cause explains why it 
 it('does not blame a group that has committed only in another topic', () => {
   const offsets = [{ topic: 'refunds', partition: 0, offset: 1 }];
   const reading = [started('billing', 0), received('billing', 0, 1)];
-  expect(causesOf(...reading, { kind: 'groupLeft', group: 'billing', offsets })).toEqual([]);
+  expect(
+    causesOf(...reading, { kind: 'groupLeft', group: 'billing', offsets, wallMs: 200 }),
+  ).toEqual([]);
 });
 
 it.each([
@@ -170,3 +180,14 @@ it.each([
     expect(causesOf(...reading)).toHaveLength(1);
   },
 );
+
+it('puts a refused write first if it has ended a consumer', () => {
+  const causes = causesOf(
+    started('billing', 0),
+    received('billing', 0, 1),
+    refused('salaries', ApiKey.Produce, ErrorCode.TOPIC_AUTHORIZATION_FAILED, 5, 150),
+    left('billing', -1),
+    refused('images', ApiKey.Produce, ErrorCode.MESSAGE_TOO_LARGE, 5, 900),
+  );
+  expect(causes[0]).toContain('salaries');
+});
