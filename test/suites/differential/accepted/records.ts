@@ -19,7 +19,7 @@ function isBeginning(scene: Scene): boolean {
 }
 
 /** A log rolls within a sequence only with a config of its segments, or after a record from 1970. */
-function mayHaveRolled({ history }: Scene): boolean {
+export function mayHaveRolled({ history }: Scene): boolean {
   return history.some(({ step }) =>
     /segment\.|log\.roll|index\.size|"time":"zero"/.test(JSON.stringify(step.request)),
   );

@@ -11,6 +11,7 @@ import {
   requested,
   type Scene,
 } from './entry.ts';
+import { mayHaveRolled } from './records.ts';
 
 const READING_APIS: readonly ApiName[] = ['ShareFetch', 'ShareAcknowledge'];
 const FETCHED_PATHS = [
@@ -102,6 +103,15 @@ function firstAcquired(response: Message): number {
   return Math.min(
     ...valuesAt(response, 'responses.partitions.acquiredRecords.firstOffset').map(Number),
   );
+}
+
+/** Returns each acquired offset with its delivery count. */
+function acquiredOffsets(response: Message): string[] {
+  return structsAt(response, 'responses.partitions.acquiredRecords').flatMap((range) => {
+    const first = Number(range['firstOffset']);
+    const length = Number(range['lastOffset']) - first + 1;
+    return Array.from({ length }, (_, i) => `${first + i} x${range['deliveryCount']}`);
+  });
 }
 
 function wasDeleted(scene: Scene, topicId: unknown): boolean {
@@ -378,6 +388,22 @@ const OFFSET_DIFFERENCES: readonly Accepted[] = [
 
 const SESSION_DIFFERENCES: readonly Accepted[] = [
   {
+    name: 'share-fetch-over-a-segment-roll',
+    reason: 'Kafka acquires the records of one segment at a time.',
+    manual: 'A Fetch reaches the end of a segment',
+    apis: ['ShareFetch'],
+    paths: FETCHED_PATHS,
+    values: areStructs,
+    when: (scene) => {
+      const kafka = acquiredOffsets(scene.exchange.kafka);
+      const odradek = acquiredOffsets(scene.exchange.odradek);
+      const isBeginning =
+        kafka.length < odradek.length && kafka.every((it, i) => it === odradek[i]);
+      return kafka.length > 0 && isBeginning && mayHaveRolled(scene);
+    },
+    endsSequence: true,
+  },
+  {
     name: 'share-topic-recreated',
     reason: 'Kafka crashes when a share session reads a topic that has been recreated.',
     manual: "A share session's topic is recreated",
@@ -415,11 +441,12 @@ const SESSION_DIFFERENCES: readonly Accepted[] = [
     apis: READING_APIS,
     paths: ['errorCode'],
     values: [[CRASH, 'NONE']],
-    when: ({ setup, exchange }) =>
-      setup.hasAuthorizer &&
-      ['errorCode', 'acknowledgeErrorCode']
-        .flatMap((field) => valuesAt(exchange.odradek, `responses.partitions.${field}`))
-        .some((code) => code === 'UNKNOWN_TOPIC_ID' || code === 'UNKNOWN_TOPIC_OR_PARTITION'),
+    when: (scene) =>
+      scene.setup.hasAuthorizer &&
+      (earlier(scene, 'DeleteTopics').length > 0 ||
+        [...earlier(scene, 'ShareFetch'), scene.exchange].some(({ step }) =>
+          valuesAt(step.request, 'topics.topicId').includes('$id:~missing'),
+        )),
     endsSequence: true,
   },
   {

@@ -79,6 +79,17 @@ export const STREAMS_DIFFERENCES: readonly Accepted[] = [
         ),
   },
   {
+    name: 'streams-not-ready-filter',
+    reason: 'Kafka reports the state NotReady, but does not find it by that name.',
+    manual: 'ListGroups asks for the state `NotReady`',
+    apis: ['ListGroups'],
+    paths: ['groups'],
+    values: ({ difference }) =>
+      difference.kafka === undefined &&
+      valuesAt(difference.odradek, 'groupState').includes('NotReady'),
+    when: (scene) => requested(scene, 'statesFilter').includes('NotReady'),
+  },
+  {
     name: 'streams-shutdown-after-static-leave',
     reason: 'Odradek drops a shutdown request when the last running member has left.',
     manual: 'All static members of a streams group leave after a shutdown request',

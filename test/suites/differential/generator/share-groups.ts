@@ -86,7 +86,8 @@ function acknowledgements(s: Script, acquired: string) {
 
 /** A request has one partition, because Kafka responds as soon as any partition is ready. */
 function onePartition(s: Script, m: string, type: number | null) {
-  const topic = s.chance(s.mistakeRate / 3) ? '~missing' : '~a';
+  // With an authorizer, Kafka crashes on an unknown topic id.
+  const topic = s.chance(s.setup.hasAuthorizer ? 0.001 : s.mistakeRate / 3) ? '~missing' : '~a';
   const partitionIndex = s.chance(s.mistakeRate / 3) ? 7 : 0;
   // A consumer that acknowledges explicitly gives each record its own type.
   const types = type === RENEW || s.chance(0.7) ? type : `${type},${acknowledgeType(s)}`;
@@ -157,7 +158,11 @@ function produce(s: Script): void {
     const request = { transactionalId, transactionTimeoutMs: LONG_TIMEOUT_MS };
     s.add('InitProducerId', request, { actor, v: 5 });
   }
-  const batch = { records: records(s), ...(isTransactional && { actor, transactional: true }) };
+  // After a record from 1970 the log rolls, and Kafka acquires the records of one segment at a time.
+  const dated = records(s).map((it) =>
+    it.time === 'zero' && s.chance(0.9) ? { ...it, time: 0 } : it,
+  );
+  const batch = { records: dated, ...(isTransactional && { actor, transactional: true }) };
   const partitionData = [{ index: 0, records: { batch } }];
   const topicData = [{ name: '~a', topicId: '$id:~a', partitionData }];
   const v = s.version('Produce', isTransactional ? 12 : 0);
