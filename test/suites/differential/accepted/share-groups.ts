@@ -114,6 +114,10 @@ function acquiredOffsets(response: Message): string[] {
   });
 }
 
+function isBeginning(part: readonly string[], all: readonly string[]): boolean {
+  return part.length > 0 && part.length < all.length && part.every((it, i) => it === all[i]);
+}
+
 function wasDeleted(scene: Scene, topicId: unknown): boolean {
   return earlier(scene, 'DeleteTopics').some(({ kafka }) =>
     structsAt(kafka, 'responses').some(
@@ -389,7 +393,8 @@ const OFFSET_DIFFERENCES: readonly Accepted[] = [
 const SESSION_DIFFERENCES: readonly Accepted[] = [
   {
     name: 'share-fetch-over-a-segment-roll',
-    reason: 'Kafka acquires the records of one segment at a time.',
+    reason:
+      'Kafka acquires the records of one segment at a time. After a restart, Odradek too may leave some for the next fetch.',
     manual: 'A Fetch reaches the end of a segment',
     apis: ['ShareFetch'],
     paths: FETCHED_PATHS,
@@ -397,9 +402,8 @@ const SESSION_DIFFERENCES: readonly Accepted[] = [
     when: (scene) => {
       const kafka = acquiredOffsets(scene.exchange.kafka);
       const odradek = acquiredOffsets(scene.exchange.odradek);
-      const isBeginning =
-        kafka.length < odradek.length && kafka.every((it, i) => it === odradek[i]);
-      return kafka.length > 0 && isBeginning && mayHaveRolled(scene);
+      if (isBeginning(kafka, odradek)) return mayHaveRolled(scene);
+      return isBeginning(odradek, kafka) && scene.restartIndex >= 0;
     },
     endsSequence: true,
   },

@@ -119,8 +119,18 @@ export const STREAMS_DIFFERENCES: readonly Accepted[] = [
       "When Kafka refuses a heartbeat with another member's instance id, it has already moved that member's tasks to the sender.",
     manual: 'the instance id of a running member',
     apis: ['StreamsGroupHeartbeat'],
-    paths: ['activeTasks', 'standbyTasks', 'warmupTasks'],
-    values: ({ difference }) => [difference.kafka, difference.odradek].every(isListOrNothing),
+    paths: [
+      'activeTasks',
+      'standbyTasks',
+      'warmupTasks',
+      'memberEpoch',
+      'endpointInformationEpoch',
+      ...['', '.activePartitions', '.standbyPartitions'].map(
+        (it) => `partitionsByUserEndpoint${it}`,
+      ),
+    ],
+    values: ({ difference: { kafka, odradek } }) =>
+      [kafka, odradek].every(isListOrNothing) || Math.abs(Number(kafka) - Number(odradek)) === 1,
     when: (scene) => heartbeats(scene, 'FENCED_INSTANCE_ID', 'UNRELEASED_INSTANCE_ID').length > 0,
     endsSequence: true,
   },

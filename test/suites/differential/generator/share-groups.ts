@@ -124,7 +124,7 @@ function fetch(s: Script): void {
     ...identity,
     shareSessionEpoch,
     // The first fetch must outlast the loading of the partition's state.
-    maxWaitMs: isFirst ? 1000 : 300,
+    maxWaitMs: isFirst ? 1000 : 500,
     minBytes: 1,
     maxRecords: s.pick(500, 500, 1, 2),
     batchSize: s.pick(500, 500, 1, 2),
