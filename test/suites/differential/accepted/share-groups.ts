@@ -1,16 +1,9 @@
 /** The accepted differences that concern share groups. */
+import { isDeepStrictEqual } from 'node:util';
 import type { ApiName } from '../../../simulator/messages.ts';
 import type { Message } from '../../../support/tcp-client.ts';
 import { valuesAt } from '../step.ts';
-import {
-  type Accepted,
-  type Exchange,
-  earlier,
-  isSurplusCopy,
-  parent,
-  requested,
-  type Scene,
-} from './entry.ts';
+import { type Accepted, type Exchange, earlier, parent, requested, type Scene } from './entry.ts';
 import { mayHaveRolled } from './records.ts';
 
 const READING_APIS: readonly ApiName[] = ['ShareFetch', 'ShareAcknowledge'];
@@ -176,6 +169,12 @@ function wasLeftOut(scene: Scene, topicId: unknown, partition: unknown): boolean
   );
 }
 
+function partitionsOfOneSide(scene: Scene): Message[] {
+  const { kafka, odradek } = scene.difference;
+  const swapped = { ...scene, difference: { ...scene.difference, kafka: odradek, odradek: kafka } };
+  return [...surplusPartitions(scene), ...surplusPartitions(swapped)];
+}
+
 const GROUP_DIFFERENCES: readonly Accepted[] = [
   {
     name: 'share-assignment-in-hash-order',
@@ -196,7 +195,13 @@ const GROUP_DIFFERENCES: readonly Accepted[] = [
       'Odradek responds to each entry of a request that repeats a topic or a partition. Kafka merges them.',
     apis: ['DescribeShareGroupOffsets', 'AlterShareGroupOffsets'],
     paths: ['groups.topics.partitions', 'responses.partitions'],
-    values: (scene) => isSurplusCopy(scene, 'odradek'),
+    values: (scene) => {
+      const { kafka, odradek } = scene.difference;
+      const listed = valuesAt(parent(scene).odradek, 'partitions');
+      return (
+        kafka === undefined && listed.filter((it) => isDeepStrictEqual(it, odradek)).length > 1
+      );
+    },
     when: (scene) => {
       const { request } = scene.exchange.step;
       const keys = [
@@ -426,12 +431,12 @@ const SESSION_DIFFERENCES: readonly Accepted[] = [
   {
     name: 'share-partition-without-news',
     reason:
-      'Odradek lists a new partition of a session once, even without records. Kafka omits one that it has not read.',
+      'Odradek lists a new partition of a session once, even without records. Kafka does so only when it has read it.',
     apis: ['ShareFetch'],
     paths: ['responses', 'responses.partitions'],
-    values: (scene) => surplusPartitions(scene).length > 0,
+    values: (scene) => partitionsOfOneSide(scene).length > 0,
     when: (scene) =>
-      surplusPartitions(scene).every(
+      partitionsOfOneSide(scene).every(
         (it) =>
           it['errorCode'] === 'NONE' &&
           it['acknowledgeErrorCode'] === 'NONE' &&
