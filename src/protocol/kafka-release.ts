@@ -57,6 +57,10 @@ export function parseKafkaRelease(text: string): KafkaRelease {
   };
 }
 
+export function isKafka3(release: KafkaRelease | null): boolean {
+  return release?.name.startsWith('3.') === true;
+}
+
 /** Returns the config definitions that apply with `release`, or without the option if it is null. */
 export function definitionsIn(release: KafkaRelease | null, set: ConfigSet): Definitions {
   const isWidened = release !== null && (set === 'topic' || set === 'broker');

@@ -4,7 +4,7 @@ import { ConfigResourceType } from '../../src/protocol/config/resource-type.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { SimBroker } from '../simulator/sim-broker.ts';
 import { SimCluster } from '../simulator/sim-cluster.ts';
-import { batchOf, PRODUCE_BY_NAME, produce } from '../simulator/topics.ts';
+import { batchOf, fetchRequest, PRODUCE_BY_NAME, produce } from '../simulator/topics.ts';
 import { createSimTopic } from '../support/create-topic.ts';
 
 const { NONE } = ErrorCode;
@@ -97,6 +97,26 @@ describe.each([true, false])('with odradek.strict=%s', (isStrict) => {
     expect(listed.topics[0]!.partitions[0]).toMatchObject(
       isStrict ? { errorCode: ErrorCode.INVALID_RECORD } : { errorCode: NONE, offset: 0 },
     );
+  });
+
+  it('only strict mode refuses DeleteRecords without a cleanup policy, as Kafka 3 does', () => {
+    const sim = new SimBroker({ properties: { ...mode, 'odradek.kafka.version': '3.9' } });
+    createSimTopic(sim, sim.connect(), 't', 1, { 'cleanup.policy': '' });
+    const topics = [{ name: 't', partitions: [{ partitionIndex: 0, offset: 0 }] }];
+    const deleted = sim.requestOnce('DeleteRecords', 2, { topics, timeoutMs: 1000 });
+    expect(deleted.topics[0]!.partitions[0]!.errorCode).toBe(
+      isStrict ? ErrorCode.POLICY_VIOLATION : NONE,
+    );
+  });
+
+  it('only strict mode refuses an old Fetch of a topic with zstd, as Kafka 3 does', () => {
+    const sim = new SimBroker({ properties: { ...mode, 'odradek.kafka.version': '3.9' } });
+    createSimTopic(sim, sim.connect(), 't', 1, { 'compression.type': 'zstd' });
+    const errorOf = (version: number) =>
+      sim.requestOnce('Fetch', version, fetchRequest('t', 0, 0)).responses[0]!.partitions[0]!
+        .errorCode;
+    expect(errorOf(9)).toBe(isStrict ? ErrorCode.UNSUPPORTED_COMPRESSION_TYPE : NONE);
+    expect(errorOf(10)).toBe(NONE);
   });
 
   it('only strict mode lets a new share group wait a whole heartbeat interval', () => {

@@ -25,6 +25,8 @@ export type Difference =
   | 'malformedBatch'
   | 'mixedEpochs'
   | 'searchedRecordSize'
+  | 'emptyCleanupPolicy'
+  | 'zstdTopic'
   | 'repeatedEntry'
   | 'changedList'
   | 'tiedAssignors'
@@ -80,6 +82,18 @@ export const DIFFERENCES: Readonly<Record<Difference, Row>> = {
     'ListOffsets reads a compressed record above `max.decompressed.message.bytes`',
     'Returns INVALID_RECORD',
     'Returns the offset',
+  ],
+  emptyCleanupPolicy: [
+    'response',
+    'DeleteRecords names a topic with an empty `cleanup.policy`, under a `--kafka-version` before 4.0',
+    'Returns POLICY_VIOLATION',
+    'Deletes the records',
+  ],
+  zstdTopic: [
+    'response',
+    'A Fetch before version 10 names a topic with `compression.type=zstd`, under a `--kafka-version` before 4.0',
+    'Returns UNSUPPORTED_COMPRESSION_TYPE',
+    'Reads the partition',
   ],
   repeatedEntry: [
     'response',

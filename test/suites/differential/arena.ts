@@ -1,5 +1,6 @@
 /** Both brokers of one set-up, on which many sequences run at once. */
 import { ACCEPTED } from './accepted/list.ts';
+import { interfere } from './interference.ts';
 import { type Outcome, runInLockstep } from './lockstep.ts';
 import { Deployment } from './peers/deployment.ts';
 import { LivePeer } from './peers/live-peer.ts';
@@ -23,7 +24,7 @@ export class Arena {
   restartCount = 0;
   private readonly kafka: Deployment;
   private readonly odradek: Deployment;
-  private runningCount = 0;
+  private readonly running: (readonly Step[])[] = [];
   private queued: (() => void)[] = [];
   private awaitingRestart: ((restart: Promise<void>) => void)[] = [];
   private isRestarting = false;
@@ -45,7 +46,7 @@ export class Arena {
 
   /** Compares the brokers. */
   run(steps: readonly Step[]): Promise<Outcome> {
-    return this.admit(() => {
+    return this.admit(steps, () => {
       const namespace = newNamespace();
       const peers = {
         kafka: new LivePeer(this.kafka, namespace),
@@ -61,7 +62,7 @@ export class Arena {
 
   /** Compares Apache Kafka with a recording of itself. Kafka takes Odradek's place in the outcome. */
   checkRecording(steps: readonly RecordedStep[]): Promise<Outcome> {
-    return this.admit(() => {
+    return this.admit(steps, () => {
       const peers = {
         kafka: new RecordedPeer(steps),
         odradek: new LivePeer(this.kafka, newNamespace()),
@@ -74,15 +75,19 @@ export class Arena {
     });
   }
 
-  private async admit(run: () => Promise<Outcome>): Promise<Outcome> {
-    while (this.runningCount === this.capacity || this.isRestarting)
+  private async admit(steps: readonly Step[], run: () => Promise<Outcome>): Promise<Outcome> {
+    while (
+      this.running.length === this.capacity ||
+      this.isRestarting ||
+      this.running.some((other) => interfere(this.setup, steps, other))
+    )
       await new Promise<void>((resolve) => this.queued.push(resolve));
-    this.runningCount++;
+    this.running.push(steps);
     this.sequenceCount++;
     try {
       return await this.explaining(run());
     } finally {
-      this.runningCount--;
+      this.running.splice(this.running.indexOf(steps), 1);
       // The callers first get their turn to start more sequences, which can then share the next restart.
       setImmediate(() => this.restartIfAllWait());
       this.wakeQueued();
@@ -98,7 +103,7 @@ export class Arena {
   }
 
   private restartIfAllWait(): void {
-    if (this.awaitingRestart.length === 0 || this.awaitingRestart.length < this.runningCount)
+    if (this.awaitingRestart.length === 0 || this.awaitingRestart.length < this.running.length)
       return;
     this.isRestarting = true;
     this.restartCount++;

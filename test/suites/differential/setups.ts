@@ -58,6 +58,7 @@ export const LONG_TIMEOUT_MS = 600_000;
 /** No response may depend on a timer, or on work in the background. */
 const WITHOUT_TIMERS = {
   'group.initial.rebalance.delay.ms': 0,
+  'offsets.retention.check.interval.ms': ONE_DAY_MS,
   'log.retention.check.interval.ms': ONE_DAY_MS,
   'log.initial.task.delay.ms': ONE_DAY_MS,
   'log.cleaner.backoff.ms': ONE_DAY_MS,

@@ -9,6 +9,7 @@ import type { Prng } from '../../../base/prng.ts';
 import { RateLimitedWarnings } from '../../../base/rate-limited-warnings.ts';
 import type { CompressionType } from '../../../protocol/compression/compression.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { isKafka3 } from '../../../protocol/kafka-release.ts';
 import type { ControllerChannel } from '../../controller/controller-channel.ts';
 import {
   assignorNames,
@@ -321,6 +322,7 @@ function groupConfig(config: KafkaConfig): GroupConfig {
     quickRestart: config.boolean('odradek.group.quick.restart'),
     isStrict: !config.differsIn('promptAssignment'),
     hasShortHeartbeats: config.differsIn('heartbeats'),
+    ignoresPendingLeaves: isKafka3(config.kafkaRelease),
     writesUntaggedOffsets:
       config.kafkaRelease !== null &&
       (config.kafkaRelease.maxLevelByFeature.get(METADATA_VERSION_FEATURE) ?? 0) <

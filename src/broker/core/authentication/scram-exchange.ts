@@ -7,7 +7,7 @@
  */
 
 import { type AreEqual, digest, hmac } from '../../../base/hash.ts';
-import type { KafkaRelease } from '../../../protocol/kafka-release.ts';
+import { isKafka3, type KafkaRelease } from '../../../protocol/kafka-release.ts';
 import type { SaltPassword } from '../../../protocol/sasl/sasl-work.ts';
 import type { ScramCredentialImage } from '../../../protocol/sasl/scram-mechanism.ts';
 import {
@@ -79,7 +79,7 @@ export class ScramExchange implements SaslExchange {
     secrets: ScramSecrets,
     release: KafkaRelease | null = null,
   ) {
-    this.acceptsNoncePrefix = release?.name.startsWith('3.') === true;
+    this.acceptsNoncePrefix = isKafka3(release);
     this.mechanism = mechanism;
     this.findLogin = findLogin;
     this.secrets = secrets;

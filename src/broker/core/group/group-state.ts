@@ -48,6 +48,8 @@ export type GroupConfig = {
   readonly hasShortHeartbeats?: boolean;
   /** True if `odradek.kafka.version` names a release whose offset records have no tagged fields. */
   readonly writesUntaggedOffsets?: boolean;
+  /** True if it names a release of Kafka 3, whose groups do not rebalance when a pending member leaves. */
+  readonly ignoresPendingLeaves?: boolean;
   readonly consumer: ConsumerGroupConfig;
   readonly share: ShareGroupConfig;
   readonly streams: StreamsGroupConfig;

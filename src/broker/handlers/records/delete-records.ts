@@ -8,6 +8,7 @@ import type {
   DeleteRecordsRequest,
   DeleteRecordsResponse,
 } from '../../../protocol/generated/delete-records.ts';
+import { isKafka3 } from '../../../protocol/kafka-release.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import { type DeleteWait, NO_LOW_WATERMARK } from '../../replication/delete-records-purgatory.ts';
 import type { RecordPorts } from './record-ports.ts';
@@ -67,11 +68,16 @@ function deleteRecords(
   const { log } = partition;
   if (log === null) return ErrorCode.KAFKA_STORAGE_ERROR;
   const { cleanupCompact, cleanupDelete } = partition.config;
-  if (cleanupCompact && !cleanupDelete) return ErrorCode.POLICY_VIOLATION;
+  if (!cleanupDelete && (cleanupCompact || refusesEmptyPolicy(broker)))
+    return ErrorCode.POLICY_VIOLATION;
   const requiredOffset = offset === HIGH_WATERMARK ? log.highWatermark : offset;
   if (requiredOffset < 0 || requiredOffset > log.highWatermark) {
     return ErrorCode.OFFSET_OUT_OF_RANGE;
   }
   const errorCode = log.deleteRecordsBefore(requiredOffset);
   return errorCode === ErrorCode.NONE ? { partition, requiredOffset } : errorCode;
+}
+
+function refusesEmptyPolicy({ config }: RecordPorts): boolean {
+  return isKafka3(config.kafkaRelease) && !config.differsIn('emptyCleanupPolicy');
 }

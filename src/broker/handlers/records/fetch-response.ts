@@ -10,6 +10,7 @@ import type {
   FetchResponsePartitionData,
 } from '../../../protocol/generated/fetch.ts';
 import { writeFetchResponse } from '../../../protocol/generated/fetch.ts';
+import { isKafka3 } from '../../../protocol/kafka-release.ts';
 import { recordsSizeBytes, WireWriter } from '../../../protocol/wire-writer.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import {
@@ -31,6 +32,7 @@ const { KAFKA_STORAGE_ERROR } = ErrorCode;
  * NOT_LEADER_OR_FOLLOWER and look up the new leader.
  */
 const FIRST_WITH_STORAGE_ERROR = 6;
+const FIRST_WITH_ZSTD = 10;
 
 /** The result of reading all partitions of a Fetch request (`readPlan`). */
 export type PlanRead = {
@@ -249,10 +251,15 @@ function respond(broker: RecordPorts, plan: FetchPlan, answers: PartitionRespons
   if (response.errorCode !== ErrorCode.NONE) return response;
   let last: FetchResponse['responses'][number] | null = null;
   let needsEndpoints = false;
+  const { config } = broker;
+  const refusesZstd =
+    plan.apiVersion < FIRST_WITH_ZSTD &&
+    isKafka3(config.kafkaRelease) &&
+    !config.differsIn('zstdTopic');
   for (let i = 0; i < answers.length; i++) {
     const answer = answers[i];
     if (answer === null || answer === undefined) continue;
-    const { asked } = plan.items[i]!;
+    const { asked, partition } = plan.items[i]!;
     if (plan.session !== null && !mustInclude(asked, answer)) continue;
     if (answer.errorCode === KAFKA_STORAGE_ERROR && plan.apiVersion < FIRST_WITH_STORAGE_ERROR) {
       answer.errorCode = ErrorCode.NOT_LEADER_OR_FOLLOWER;
@@ -262,7 +269,14 @@ function respond(broker: RecordPorts, plan: FetchPlan, answers: PartitionRespons
       last = { topic: asked.topic, topicId: asked.topicId, partitions: [] };
       response.responses.push(last);
     }
-    last.partitions.push(answer);
+    last.partitions.push(
+      refusesZstd && partition?.config.compressionType === 'zstd'
+        ? {
+            ...failedBeforeRead(asked.partitionIndex, ErrorCode.UNSUPPORTED_COMPRESSION_TYPE),
+            records: null,
+          }
+        : answer,
+    );
   }
   if (needsEndpoints) response.nodeEndpoints = nodeEndpoints(broker.image, plan.listenerName);
   return response;

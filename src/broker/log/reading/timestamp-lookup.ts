@@ -196,9 +196,10 @@ function searchTimestamp(
 }
 
 function searchMaxTimestamp(log: LogState, recordBytesMax: number | null): FoundOffset | null {
-  let newest = log.segments.active;
+  // If no record has a timestamp, the result is the first record.
+  let newest = log.segments.first;
   let timestamp = -1;
-  let from = -1;
+  let from = newest.baseOffset;
   for (const segment of log.segments.all) {
     refuseUnchecked(log, segment);
     const isRead = attempt(log, segment, () => {
@@ -210,13 +211,16 @@ function searchMaxTimestamp(log: LogState, recordBytesMax: number | null): Found
     if (!isRead) return null;
   }
   refuseAfterDamage(log, log.logEndOffset);
-  if (timestamp < 0) return null;
-  confirm(log, newest, isMaxTimestampRight);
+  if (newest.sizeBytes === 0) return null;
+  if (timestamp >= 0) confirm(log, newest, isMaxTimestampRight);
   // `from` is the last offset of the batch with the largest timestamp.
   const batches = new BatchScan(log, newest, from, from + 1, timestamp);
   if (!batches.next()) return null;
   const { buffer, at } = batches;
-  const offset = findOffsetInBatch(buffer, at, recordBytesMax) ?? lastOffset(buffer, at);
+  const offset =
+    timestamp < 0
+      ? from
+      : (findOffsetInBatch(buffer, at, recordBytesMax) ?? lastOffset(buffer, at));
   const leaderEpoch = partitionLeaderEpoch(buffer, at);
   return { offset: Math.max(offset, baseOffset(buffer, at)), timestamp, leaderEpoch };
 }

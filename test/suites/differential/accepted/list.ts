@@ -8,6 +8,8 @@ import { ADMIN_DIFFERENCES } from './admin.ts';
 import { CLUSTER_DIFFERENCES } from './cluster.ts';
 import type { Accepted } from './entry.ts';
 import { GROUP_DIFFERENCES } from './groups.ts';
+import { OLDER_GROUP_DIFFERENCES } from './older-groups.ts';
+import { OLDER_RECORD_DIFFERENCES } from './older-records.ts';
 import { OLDER_RELEASE_DIFFERENCES } from './older-release.ts';
 import { RECORD_DIFFERENCES } from './records.ts';
 import { SHARE_DIFFERENCES } from './share-groups.ts';
@@ -23,4 +25,6 @@ export const ACCEPTED: readonly Accepted[] = [
   ...STREAMS_DIFFERENCES,
   ...CLUSTER_DIFFERENCES,
   ...OLDER_RELEASE_DIFFERENCES,
+  ...OLDER_RECORD_DIFFERENCES,
+  ...OLDER_GROUP_DIFFERENCES,
 ];

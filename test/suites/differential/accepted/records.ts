@@ -1,10 +1,21 @@
 /** The accepted differences that concern records and idempotent producers. */
 import { isDeepStrictEqual } from 'node:util';
+import { CompressionType } from '../../../../src/protocol/compression/compression.ts';
+import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import type { Message } from '../../../support/tcp-client.ts';
+import { LIMIT_OF_ONE_BATCH } from '../generator/records.ts';
+import { CONNECTION_CLOSED } from '../peers/peer.ts';
 import { isMessage, valuesAt } from '../step.ts';
 import { type Accepted, earlier, parent, requested, type Scene } from './entry.ts';
 
 export const BATCHES = 'topicData.partitionData.records.batch';
+const FIRST_PRODUCE_WITH_ZSTD = 7;
+
+export function lowWatermarks(scene: Scene): unknown[] {
+  return earlier(scene, 'DeleteRecords').flatMap(({ kafka }) =>
+    valuesAt(kafka, 'topics.partitions.lowWatermark'),
+  );
+}
 
 function lastOffsetOf(partition: Message): number {
   return Number(valuesAt(partition, 'records.lastOffset').at(-1) ?? -1);
@@ -52,6 +63,22 @@ function isRecordAgainstNothing({ difference: { kafka, odradek }, history }: Sce
   return Number(odradek) >= 0 && Number(odradek) < records.length + history.length;
 }
 
+/** Returns whether a batch with zstd, which the request's version lacks, has a later one for the same partition. */
+function overridesInvalidBatch(scene: Scene): boolean {
+  const batches = requested(scene, 'topicData').flatMap((topic) =>
+    valuesAt(topic, 'partitionData').map((data) => ({
+      key: `${valuesAt(topic, 'name')}:${valuesAt(data, 'index')}`,
+      isZstd: valuesAt(data, 'records.batch.codec').includes(CompressionType.ZSTD),
+    })),
+  );
+  return (
+    scene.exchange.step.v < FIRST_PRODUCE_WITH_ZSTD &&
+    batches.some(
+      ({ key, isZstd }, at) => isZstd && batches.findLastIndex((it) => it.key === key) > at,
+    )
+  );
+}
+
 export const RECORD_DIFFERENCES: readonly Accepted[] = [
   {
     name: 'fetch-over-a-segment-roll',
@@ -90,6 +117,36 @@ export const RECORD_DIFFERENCES: readonly Accepted[] = [
       valuesAt(scene.exchange.kafka, 'responses.partitions.records').length > 0,
   },
   {
+    name: 'size-of-recompressed-batch',
+    reason:
+      "The brokers' compressors give a batch different sizes, so a byte limit may admit it on only one.",
+    manual: 'compresses a batch for `compression.type`',
+    apis: ['Fetch'],
+    paths: ['responses.partitions.records'],
+    values: (scene) => isBeyondRecords(scene, 'odradek') || isBeyondRecords(scene, 'kafka'),
+    when: (scene) =>
+      scene.history.some(({ step }) => JSON.stringify(step.request).includes('compression.type')) &&
+      [
+        ...requested(scene, 'maxBytes'),
+        ...requested(scene, 'topics.partitions.partitionMaxBytes'),
+      ].includes(LIMIT_OF_ONE_BATCH),
+    endsSequence: true,
+  },
+  {
+    name: 'repeated-partition-with-invalid-batch',
+    reason:
+      'If a request has a valid and an invalid batch for one partition, Kafka stores the valid one but reports the error. ' +
+      'Odradek takes the last one. No client repeats a partition.',
+    apis: ['Produce'],
+    paths: ['responses.partitionResponses.errorCode', 'outcome'],
+    values: ({ difference: { kafka, odradek } }) =>
+      kafka === 'UNSUPPORTED_COMPRESSION_TYPE'
+        ? String(odradek) in ErrorCode
+        : kafka === CONNECTION_CLOSED && odradek === 'connection kept',
+    when: overridesInvalidBatch,
+    endsSequence: true,
+  },
+  {
     name: 'time-after-deleted-records',
     reason:
       'Kafka searches only the first segment that reaches the timestamp, and finds nothing if DeleteRecords has removed ' +
@@ -101,10 +158,8 @@ export const RECORD_DIFFERENCES: readonly Accepted[] = [
     when: (scene) =>
       parent(scene).kafka['offset'] === -1 &&
       mayHaveRolled(scene) &&
-      earlier(scene, 'DeleteRecords').some(({ kafka }) =>
-        valuesAt(kafka, 'topics.partitions.lowWatermark').some(
-          (start) => Number(start) > 0 && Number(start) <= Number(parent(scene).odradek['offset']),
-        ),
+      lowWatermarks(scene).some(
+        (start) => Number(start) > 0 && Number(start) <= Number(parent(scene).odradek['offset']),
       ),
   },
   {
@@ -116,7 +171,7 @@ export const RECORD_DIFFERENCES: readonly Accepted[] = [
     values: [
       ['UNKNOWN_SERVER_ERROR', 'NONE'],
       ['UNKNOWN_SERVER_ERROR', 'INVALID_PRODUCER_EPOCH'],
-      ['connection closed', 'connection kept'],
+      [CONNECTION_CLOSED, 'connection kept'],
     ],
     when: hasEpochBelowFirst,
     endsSequence: true,

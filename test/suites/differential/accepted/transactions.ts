@@ -1,9 +1,13 @@
 /** The accepted differences that concern transactions. */
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
+import { LATEST_TIMESTAMP } from '../../../../src/protocol/list-offsets-timestamps.ts';
 import type { Message } from '../../../support/tcp-client.ts';
+import { CONNECTION_CLOSED } from '../peers/peer.ts';
 import { valuesAt } from '../step.ts';
-import { type Accepted, type Exchange, earlier, requested, type Scene } from './entry.ts';
-import { BATCHES } from './records.ts';
+import { type Accepted, type Exchange, earlier, parent, requested, type Scene } from './entry.ts';
+import { BATCHES, lowWatermarks } from './records.ts';
+
+const READ_COMMITTED = 1;
 
 function transactionalIdOf(scene: Scene, { step, index }: Exchange): unknown {
   const id = step.request['transactionalId'];
@@ -50,7 +54,10 @@ function hasStoredForgedEpoch(scene: Scene): boolean {
 
 /** Returns whether Kafka shows a prepared transaction, and Odradek a later state. */
 function isStillPrepared({ difference: { kafka, odradek } }: Scene): boolean {
-  if (kafka === 'CONCURRENT_TRANSACTIONS') return String(odradek) in ErrorCode;
+  // Produce reports CONCURRENT_TRANSACTIONS to older producers as NOT_ENOUGH_REPLICAS.
+  if (kafka === 'CONCURRENT_TRANSACTIONS' || kafka === 'NOT_ENOUGH_REPLICAS')
+    return String(odradek) in ErrorCode;
+  if (kafka === CONNECTION_CLOSED) return odradek === 'connection kept';
   return (
     String(kafka).startsWith('Prepare') && odradek === String(kafka).replace('Prepare', 'Complete')
   );
@@ -68,6 +75,27 @@ export const TRANSACTION_DIFFERENCES: readonly Accepted[] = [
     when: (scene) => requested(scene, 'committed').includes(true) && missesAbort(scene),
   },
   {
+    name: 'stable-offset-before-start',
+    reason:
+      'Kafka reports a last stable offset that DeleteRecords has removed. A consumer that seeks there is out of range, and resets its position.',
+    manual: 'DeleteRecords removes the beginning of an open transaction',
+    apis: ['ListOffsets', 'Fetch'],
+    paths: ['topics.partitions.offset', 'responses.partitions.lastStableOffset'],
+    values: (scene) => {
+      const { kafka, odradek } = scene.difference;
+      return (
+        Number(kafka) >= 0 &&
+        Number(kafka) < Number(odradek) &&
+        lowWatermarks(scene).includes(odradek)
+      );
+    },
+    when: (scene) =>
+      scene.exchange.step.api === 'Fetch'
+        ? parent(scene).kafka['logStartOffset'] === scene.difference.odradek
+        : requested(scene, 'isolationLevel').includes(READ_COMMITTED) &&
+          requested(scene, 'topics.partitions.timestamp').includes(LATEST_TIMESTAMP),
+  },
+  {
     name: 'rejected-marker',
     reason:
       "Kafka leaves a transaction prepared for ever if a partition rejects its marker's epoch. Odradek completes it.",
@@ -83,6 +111,7 @@ export const TRANSACTION_DIFFERENCES: readonly Accepted[] = [
       'ListTransactions',
     ],
     paths: [
+      'outcome',
       'errorCode',
       'resultsByTopicV3AndBelow.resultsByPartition.partitionErrorCode',
       'topics.partitions.errorCode',

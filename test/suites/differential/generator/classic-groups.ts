@@ -1,5 +1,5 @@
 /** The members M0 and M1 of a classic group. */
-import { LONG_TIMEOUT_MS } from '../setups.ts';
+import { LONG_TIMEOUT_MS, OLDER_KAFKA } from '../setups.ts';
 import { groupOf, instanceId, isStatic, memberEpoch, memberId } from './members.ts';
 import type { Operation, Script } from './script.ts';
 
@@ -28,7 +28,9 @@ function assignors(s: Script, m: string): readonly string[] {
       : [...new Set(s.some(() => s.pick(...PROTOCOLS), [1, 2, 2, 3]))],
   );
   const [first = 'range'] = known;
-  const usual = s.habit(`${m} assignors`, () => s.pick(known, known.toReversed()));
+  // With Kafka 3.9, a tie can end the sequence.
+  const tieRate = s.setup.release === OLDER_KAFKA ? 0.05 : 0.5;
+  const usual = s.habit(`${m} assignors`, () => (s.chance(tieRate) ? known.toReversed() : known));
   return s.mostly(
     usual.length > 0 ? usual : [first],
     ['roundrobin'],

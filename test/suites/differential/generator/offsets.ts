@@ -1,4 +1,5 @@
 /** Committed offsets, and the calls that list, describe and delete groups of every kind. */
+import { OLDER_KAFKA } from '../setups.ts';
 import { anyGroup, groupOf, instanceId, memberEpoch, memberId } from './members.ts';
 import type { Operation, Script } from './script.ts';
 
@@ -72,6 +73,8 @@ function fetchOffsets(s: Script): void {
       topics: topics(),
     };
   });
+  // Kafka 3.9 does not respond to a request without groups.
+  if (groups.length === 0 && s.setup.release === OLDER_KAFKA) return;
   s.add(
     'OffsetFetch',
     { groupId: s.group(), topics: topics(), groups, requireStable: s.chance(0.5) },

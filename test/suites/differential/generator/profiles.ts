@@ -1,4 +1,5 @@
 /** Turns a seed into a sequence. The seed also selects the profile, which gives each operation a weight. */
+import { createsGroups, deletionRemovesGroups } from '../interference.ts';
 import { OLDER_KAFKA, type Setup } from '../setups.ts';
 import type { Step } from '../step.ts';
 import { CLASSIC_OPERATIONS, joinAsNewMember, sync } from './classic-groups.ts';
@@ -167,6 +168,9 @@ export function generate(seed: number, setup: Setup): Step[] {
   createFirstTopics(s);
   open?.(s);
   while (s.steps.length < SEQUENCE_LENGTH) bag[s.below(bag.length)]!(s);
+  // Such a sequence runs alone, and an accepted difference may end it.
+  if (deletionRemovesGroups(setup) && createsGroups(s.steps) && !s.chance(0.1))
+    return s.steps.filter(({ api }) => api !== 'DeleteTopics');
   // The restart comes after enough steps to leave a state behind, and before enough to show it.
   return setup.hasRestarts ? withRestart(s.steps, 10 + s.below(25)) : s.steps;
 }

@@ -1,9 +1,12 @@
 /** Producing, fetching and deleting records. */
+import { CompressionType } from '../../../../src/protocol/compression/compression.ts';
 import type { BatchSpec, RecordSpec } from '../step.ts';
 import type { Operation, Script } from './script.ts';
 
 const TIMEOUT_MS = 30_000;
 const ENOUGH_BYTES = 1_000_000;
+/** About the size of a small batch. */
+export const LIMIT_OF_ONE_BATCH = 100;
 /** The idempotent producer. P0 and P1 are transactional. */
 export const IDEMPOTENT = 'P2';
 
@@ -37,10 +40,14 @@ function idempotentEpoch(s: Script): number {
 export function produce(s: Script, actor?: string, transactional = false, v?: number): void {
   const few = [1, 1, 1, 2];
   const epoch = actor === IDEMPOTENT ? idempotentEpoch(s) : s.mostly(0, -1, -1, 1);
-  const partition = () => ({
-    index: s.partition(),
-    records: { batch: batch(s, actor, transactional, epoch) },
-  });
+  const indexes = new Set<number>();
+  const partition = () => {
+    const [index, spec] = [s.partition(), batch(s, actor, transactional, epoch)];
+    // If an old version repeats a partition with zstd, only later responses show that Kafka has stored the first batch.
+    const codec = indexes.has(index) && spec.codec === CompressionType.ZSTD ? 0 : (spec.codec ?? 0);
+    indexes.add(index);
+    return { index, records: { batch: { ...spec, codec } } };
+  };
   const request = {
     transactionalId: transactional ? s.mostly(`$${actor}.transactionalId`, null, '~notx') : null,
     acks: s.mostly(actor === undefined ? s.pick(-1, 1, 1) : -1, 0, 0, 1, 2),
@@ -50,6 +57,10 @@ export function produce(s: Script, actor?: string, transactional = false, v?: nu
   s.add('Produce', request, { actor, v });
 }
 
+function byteLimit(s: Script): number {
+  return s.sometimes(ENOUGH_BYTES, 1, 0, LIMIT_OF_ONE_BATCH);
+}
+
 function fetchTopic(s: Script) {
   const { name, topicId } = s.named();
   const partitions = s.some(() => ({
@@ -57,7 +68,7 @@ function fetchTopic(s: Script) {
     currentLeaderEpoch: s.leaderEpoch(),
     fetchOffset: s.offset(),
     lastFetchedEpoch: s.mostly(-1, 0, 1),
-    partitionMaxBytes: s.sometimes(ENOUGH_BYTES, 1, 0, 100),
+    partitionMaxBytes: byteLimit(s),
   }));
   return { topic: name, topicId, partitions };
 }
@@ -68,7 +79,7 @@ function fetch(s: Script): void {
   const request = {
     maxWaitMs: 0,
     minBytes: s.pick(0, 1),
-    maxBytes: s.sometimes(ENOUGH_BYTES, 1, 0, 100),
+    maxBytes: byteLimit(s),
     isolationLevel: s.pick(0, 1),
     rackId: s.sometimes('', 'r1'),
     sessionId: isIncremental ? s.mostly('$F.id', 12345) : 0,

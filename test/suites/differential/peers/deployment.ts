@@ -39,6 +39,8 @@ export class Deployment {
   readonly setup: Setup;
   readonly probes: Connections = new Connections((nodeId) => this.openProbe(nodeId));
   readonly directory: string = temporaryDirectory('differential');
+  /** The topics of ended sequences that have not been deleted yet. */
+  readonly abandonedTopics: string[] = [];
   private readonly kind: BrokerKind;
   private readonly probePorts = new Map<number, number>();
   private cluster: Cluster | null = null;

@@ -4,6 +4,7 @@ import type { ProduceResponse } from '../../../../src/protocol/generated/produce
 import { FINAL_EPOCH } from '../../../../src/protocol/session-epochs.ts';
 import { encodeRequest } from '../../../simulator/messages.ts';
 import { framed, type Message, TcpClient } from '../../../support/tcp-client.ts';
+import { deletionRemovesGroups } from '../interference.ts';
 import { type RequestStep, valuesAt } from '../step.ts';
 import { Actors } from './actors.ts';
 import { Batches } from './batches.ts';
@@ -28,6 +29,7 @@ export class LivePeer implements Peer {
   private readonly connections: Connections;
   /** The node of each fetch session. A broker has room for only a thousand. */
   private readonly fetchSessions = new Map<number, number>();
+  private hasDeletedTopics = false;
 
   constructor(deployment: Deployment, namespace: Namespace) {
     this.deployment = deployment;
@@ -43,6 +45,7 @@ export class LivePeer implements Peer {
 
   async send(step: RequestStep): Promise<Call> {
     const { names, actors, batches, deployment } = this;
+    this.hasDeletedTopics ||= step.api === 'DeleteTopics';
     const request = resolveRequest(step, {
       names,
       actors,
@@ -86,10 +89,7 @@ export class LivePeer implements Peer {
     this.disconnect();
     for (const [sessionId, nodeId] of this.fetchSessions)
       await probes.request(nodeId, 'Fetch', 12, { sessionId, sessionEpoch: -1 });
-    await probes.request(1, 'DeleteTopics', 5, {
-      topicNames: this.names.topics,
-      timeoutMs: SETTLE_TIMEOUT_MS,
-    });
+    await this.deleteTopics();
     if (!setup.isExclusive) return;
     // Kafka refuses to remove the cluster's minimum ISR.
     const clusterWide = [{ name: 'min.insync.replicas', value: '1' }];
@@ -101,6 +101,16 @@ export class LivePeer implements Peer {
       await probes.request(1, 'AlterConfigs', 2, { resources: [resource] });
     await probes.request(1, 'DeleteGroups', 2, { groupsNames: [''] });
     await this.deployment.metadataArrived();
+  }
+
+  /** If a deletion would disturb other sequences, it is left to one that has deleted a topic itself, and so runs apart. */
+  private async deleteTopics(): Promise<void> {
+    const { probes, setup, abandonedTopics } = this.deployment;
+    abandonedTopics.push(...this.names.topics);
+    if (deletionRemovesGroups(setup) && !this.hasDeletedTopics) return;
+    const topicNames = abandonedTopics.splice(0);
+    await probes.request(1, 'DeleteTopics', 5, { topicNames, timeoutMs: SETTLE_TIMEOUT_MS });
+    if (deletionRemovesGroups(setup)) await this.deployment.metadataArrived();
   }
 
   private async finish(

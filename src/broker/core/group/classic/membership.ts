@@ -153,16 +153,17 @@ export function leave(d: Decision, command: LeaveCommand): void {
     return;
   }
   const members: LeaveGroupResponseMemberResponse[] = [];
+  const memberCount = group.memberById.size;
   for (const { memberId, groupInstanceId } of command.members) {
     const errorCode = leaveOne(d, group, memberId, groupInstanceId);
     members.push({ memberId, groupInstanceId, errorCode });
   }
   d.out.replies.push({ ticket, response: leaveResponse(apiVersion, members) });
   if (!members.some((member) => member.errorCode === ErrorCode.NONE)) return;
-  if (group.state === 'Stable' || group.state === 'CompletingRebalance') {
-    rebalanceOrCompleteJoin(d, group);
-  } else {
+  if (group.state !== 'Stable' && group.state !== 'CompletingRebalance') {
     completeJoinPhaseIfReady(d, group);
+  } else if (group.memberById.size < memberCount || !d.soft.config.ignoresPendingLeaves) {
+    rebalanceOrCompleteJoin(d, group);
   }
 }
 
