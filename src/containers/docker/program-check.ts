@@ -16,10 +16,14 @@ type Words = readonly string[];
 export type ImageContents = { readonly programs: ReadonlySet<string>; readonly tools: ToolSyntax };
 
 /**
- * With `commands`, the options of `rpk` are not checked, and `cluster config` counts as missing. A broker's image is
- * chosen in that way and must stay the same between releases, because the other image cannot read its records.
+ * Which options of `rpk` count as missing. Except with `all`, so does `cluster config`.
+ *
+ * - `none`: for whatever decides a broker's image. That image must stay the same between releases, because the other
+ *   one cannot read the broker's records.
+ * - `harmful`: those that make a command fail or print something else than expected.
+ * - `all`: also those that a command ignores.
  */
-export type RpkCheck = 'commands' | 'options';
+export type RpkCheck = 'none' | 'harmful' | 'all';
 
 const PATH: Words = ['/usr/local/bin', '/usr/bin', '/opt/kafka/bin'];
 const BUILTINS: Words = [
@@ -46,6 +50,9 @@ const OPTIONS: ReadonlyMap<string, RegExp> = new Map(
 const SUBCOMMANDS: ReadonlyMap<string, RegExp> = new Map(
   Object.entries({ cub: /^(?:kafka|sr|kr|zk)-ready$/, ub: /^kafka-ready$/, dub: /^wait$/ }),
 );
+/** These commands of `rpk` ignore unknown options, of which only `RPK_OUTPUT` would change what a script parses. */
+const RPK_STATUS = /^cluster (?:health|info)$/;
+const RPK_OUTPUT = /^(?:--format|-[dt]$|--print-(?:detailed-)?topics)/;
 const SCRIPTS_MAX = 100;
 
 export class ProgramCheck {
@@ -109,16 +116,24 @@ export class ProgramCheck {
 
   private inRpk(args: Words): string | undefined {
     if (/^redpanda\s+start\b/.test(args.join(' '))) return undefined;
-    const { tools } = this.image;
-    const { command, isSupported, ignored } = tools.parseRpk(args, {});
-    const checksOptions = this.rpkCheck === 'options';
+    const { command, isSupported, ignored } = this.image.tools.parseRpk(args, {});
     if (!isSupported) return `rpk ${command}`;
-    if (command === 'cluster config set' && !checksOptions) return 'rpk cluster config';
+    if (command === 'cluster config set' && this.rpkCheck !== 'all') return 'rpk cluster config';
     if (ignored.length > 0) return `rpk -X ${ignored[0]}`;
+    const option = this.findRpkOption(command, args);
+    return option ? `rpk ${command} ${option}` : undefined;
+  }
+
+  private findRpkOption(command: string, args: Words): string | undefined {
+    if (this.rpkCheck === 'none') return undefined;
     // A variable may have held several options.
     const words = args.flatMap((it) => (/^-[\w-]+\s/.test(it) ? it.trim().split(/\s+/) : it));
-    const option = checksOptions && tools.findMissingRpkOption(tools.parseRpk(words, {}));
-    return option ? `rpk ${command} ${option}` : undefined;
+    if (RPK_STATUS.test(command)) {
+      const output = words.find((it) => RPK_OUTPUT.test(it));
+      if (output !== undefined || this.rpkCheck === 'harmful') return output;
+    }
+    const { tools } = this.image;
+    return tools.findMissingRpkOption(tools.parseRpk(words, {}));
   }
 
   private inFile(word: string, args: Words = []): string | undefined {

@@ -97,7 +97,8 @@ function replace(
   const mounts = new Map([...given.mounts].filter(([target]) => !data.mounts.has(target)));
   const service = { ...given, mounts };
   const { words, fields } = commandFor(service, image);
-  const rpkCheck = part === 'broker' ? 'commands' : 'options';
+  // Only Redpanda's image has an `rpk` that could do better than ours.
+  const rpkCheck = image.kind === 'redpanda' && part !== 'broker' ? 'all' : 'none';
   const check = new ProgramCheck(service, contents, rpkCheck);
   const { stopHooks = [] } = service;
   const missing = [
@@ -117,7 +118,7 @@ function replace(
   const unchecked = new ProgramCheck(
     service,
     contents,
-    createsTopics ? rpkCheck : 'options',
+    part === 'broker' && !createsTopics ? 'harmful' : rpkCheck,
   ).findMissing(service.healthCheck);
   if (unchecked !== undefined && (part === 'set-up' || createsTopics))
     return `its health check runs ${unchecked}, which Odradek's image cannot run`;

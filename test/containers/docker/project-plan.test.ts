@@ -12,6 +12,7 @@ const DEBEZIUM = {
   image: 'debezium/connect',
   environment: { BOOTSTRAP_SERVERS: 'kafka:9092', CONFIG_STORAGE_TOPIC: 'configs' },
 };
+const REDPANDA = 'redpandadata/redpanda';
 const CREATE = 'kafka-topics --bootstrap-server kafka:9092 --create --topic a';
 
 function setUp(script: string, fields: object = {}) {
@@ -21,6 +22,10 @@ function setUp(script: string, fields: object = {}) {
     command: ['bash', '-c', script],
     ...fields,
   };
+}
+
+function rpkSetUp(script: string) {
+  return { image: REDPANDA, depends_on: ['kafka'], entrypoint: ['bash', '-c', script] };
 }
 
 it('replaces the Kafka stack, and neither the UI nor an application with the variables of the broker', () => {
@@ -121,12 +126,6 @@ it.each([
   ['zookeeper-shell', 'cd /scripts && . ./inner.sh'],
   ['curl --retry', 'curl --retry 3 http://kafka:8081'],
   ['rpk acl create', 'rpk acl create --brokers kafka:9092'],
-  ['rpk topic alter-config --append', 'rpk topic alter-config a --append cleanup.policy=compact'],
-  ['rpk topic delete -r', 'O="-X brokers=kafka:9092 -r"; rpk topic delete $$O "a.*"'],
-  ['rpk topic consume --rack', 'rpk topic consume a --rack r'],
-  ['rpk topic consume --offset 1:5', 'rpk topic consume a -o 1:5'],
-  ['rpk topic produce --format %v{hex}', 'rpk topic produce a -f %v{hex}'],
-  ['rpk cluster config set enable_sasl', 'rpk cluster config set enable_sasl true'],
   ['$UNKNOWN', '$$UNKNOWN --list'],
 ])('keeps the image of a set-up container that runs %s', (program, script) => {
   const files = {
@@ -148,12 +147,37 @@ it.each([
   `until nc -z kafka 9092; do sleep 1; done; ${CREATE} | grep -v x`,
   'T=/opt/bitnami/kafka/bin/kafka-topics.sh; create() { "$$T" --create --topic "$$1"; }; create a',
   'cub kafka-ready -b kafka:9092 1 20 && curl -sX POST -H "a: b" -d @/a.json http://kafka:8081',
+])('replaces the set-up container %s', (script) => {
+  expect(plan({ ...STACK, init: setUp(script) }).outcomes['init']).toBe('set-up script');
+});
+
+it.each([
+  ['rpk topic alter-config --append', 'rpk topic alter-config a --append cleanup.policy=compact'],
+  ['rpk topic delete -r', 'O="-X brokers=kafka:9092 -r"; rpk topic delete $$O "a.*"'],
+  ['rpk topic consume --rack', 'rpk topic consume a --rack r'],
+  ['rpk topic consume --offset 1:5', 'rpk topic consume a -o 1:5'],
+  ['rpk topic produce --format %v{hex}', 'rpk topic produce a -f %v{hex}'],
+  ['rpk cluster config set enable_sasl', 'rpk cluster config set enable_sasl true'],
+  ['rpk cluster info --format', 'rpk cluster info --format json'],
+])("keeps Redpanda's image for a set-up container that runs %s", (program, script) => {
+  expect(plan({ ...STACK, init: rpkSetUp(script) }).outcomes).toMatchObject({
+    kafka: BROKER,
+    init: `kept: it runs ${program}, which Odradek's image cannot run`,
+  });
+});
+
+it.each([
   'rpk topic alter-config a b -s k=v -d k --no-confirm; rpk topic describe a -pc',
   'O="--topic-config a=b -p 1"; rpk topic create a $$O --config c=d; rpk topic list --json',
   `rpk topic consume a -o $$1 -f '%k - %v' -n1; rpk topic produce a -k -x`,
   'rpk cluster config set auto_create_topics_enabled false --api-urls kafka:9644',
-])('replaces the set-up container %s', (script) => {
-  expect(plan({ ...STACK, init: setUp(script) }).outcomes['init']).toBe('set-up script');
+])("replaces Redpanda's set-up container %s", (script) => {
+  expect(plan({ ...STACK, init: rpkSetUp(script) }).outcomes['init']).toBe('set-up script');
+});
+
+it('an option of rpk does not change the image of brokers that a script finds in ZooKeeper', () => {
+  const script = 'rpk topic create a --dry || kafka-topics --zookeeper zookeeper:2181 --list';
+  expect(plan({ ...STACK, init: setUp(script) }).outcomes['kafka']).toBe(BROKER);
 });
 
 it.each([
@@ -164,18 +188,29 @@ it.each([
   ],
 ])('a broker that runs %s has the image that earlier releases gave it', (line, outcome) => {
   const kafka = {
-    image: 'redpandadata/redpanda',
+    image: REDPANDA,
     entrypoint: ['sh', '-c', `rpk redpanda start & ${line}; wait`],
     healthcheck: { test: 'rpk topic create b --dry' },
   };
   expect(plan({ kafka }).outcomes['kafka']).toBe(outcome);
 });
 
-it("replaces a broker's health check that has an option which the image's rpk lacks", () => {
-  const kafka = { image: 'redpandadata/redpanda', healthcheck: { test: 'rpk topic list -d' } };
-  expect(plan({ kafka }).outcomes['kafka']).toBe(
-    'broker, with its own health check in place of rpk topic list -d',
+it.each([
+  ['rpk topic list -d', 'rpk topic list -d'],
+  ['rpk cluster health --format', 'rpk cluster health --format json | grep is_healthy'],
+  ['rpk cluster config', 'rpk cluster config set auto_create_topics_enabled false'],
+])("replaces a broker's health check that could not pass with %s", (missing, test) => {
+  expect(plan({ kafka: { image: REDPANDA, healthcheck: { test } } }).outcomes['kafka']).toBe(
+    `broker, with its own health check in place of ${missing}`,
   );
+});
+
+it.each([
+  'rpk cluster info -b && rpk topic describe orders',
+  'rpk cluster health -v --config /etc/rpk.yaml && test -f /tmp/seeded',
+])("keeps a broker's health check whose unknown options do no harm: %s", (test) => {
+  const kafka = { image: REDPANDA, healthcheck: { test } };
+  expect(plan({ kafka }).outcomes['kafka']).toBe('broker');
 });
 
 it('gives the brokers to the tools and the registry that would find them in ZooKeeper', () => {
