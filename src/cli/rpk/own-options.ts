@@ -21,7 +21,13 @@ export function ownArguments({ command, items }: RpkArguments): Words {
 function renamed(word: string): Words {
   const [option = '', value] = word.startsWith('-') ? word.split(/=(.*)/s) : [word];
   const name = option.startsWith('--') ? (OWN_NAMES[option] ?? option) : option;
-  return value === undefined ? [name] : [name, value];
+  return value === undefined ? [name] : withValue(name, value);
+}
+
+/** A value that looks like an option stays attached. As a word of its own, it could name a file or a server. */
+function withValue(name: string, value: string): Words {
+  if (!value.startsWith('-')) return [name, value];
+  return [`${name}${name.startsWith('--') ? '=' : ''}${value}`];
 }
 
 function translated(command: string, option: RpkOption): Words {
@@ -32,10 +38,11 @@ function translated(command: string, option: RpkOption): Words {
   if (value === '-1' && /^--(?:partitions?|replicas)$/.test(name)) return [];
   if (/^--(?:set|topic-config|header)$/.test(name))
     return renamed(`${name}=${withEqualsSign(value)}`);
-  if (command === 'topic consume' && name === '--partitions') return ['--partition', value];
+  if (command === 'topic consume' && name === '--partitions')
+    return withValue('--partition', value);
   if (command !== 'topic produce' || name !== '--format') return renamed(rpkWord(option));
   // Without a token, `-f` names a file, as in `odradek produce`.
-  if (flag === '-f' && !value.includes('%')) return ['--file', value];
+  if (flag === '-f' && !value.includes('%')) return withValue('--file', value);
   const separator = keySeparatorOf(value);
-  return separator === undefined ? [] : ['--key-separator', separator];
+  return separator === undefined ? [] : withValue('--key-separator', separator);
 }

@@ -32,8 +32,9 @@ export const RPK_COMMANDS: ReadonlyMap<string, RpkCommand> = new Map(
         '-e, --exit-when-healthy': 'wait until the cluster is healthy',
         '-w, --watch': 'has no effect',
       },
+      passed: ['--format'],
     },
-    'cluster info': { options: {}, passed: ['-c'] },
+    'cluster info': { options: {}, passed: ['-c', '--format'] },
     'cluster config set': { options: { '--no-confirm': 'has no effect' }, passed: ['--'] },
     'topic create': {
       own: ['topics', 'create'],
@@ -80,6 +81,7 @@ export const RPK_COMMANDS: ReadonlyMap<string, RpkCommand> = new Map(
         '--acks <acks>': 'required acknowledgements',
         '-f, --format <format>': "'%v\\n' or, with any separator, '%k %v\\n'",
       },
+      passed: ['-e'],
     },
     'topic consume': {
       own: ['consume'],
@@ -95,7 +97,7 @@ export const RPK_COMMANDS: ReadonlyMap<string, RpkCommand> = new Map(
         '--pretty-print': 'print JSON on several lines (default)',
         '--no-pretty-print': 'print JSON on one line; also --pretty-print=false',
       },
-      passed: ['-k', '--key', '--partition'],
+      passed: ['-e', '-k', '--key', '--partition'],
     },
     'group list': { own: ['groups', 'list'], options: {} },
     'group describe': { own: ['groups', 'describe'], options: {} },

@@ -59,11 +59,12 @@ export async function runRpk(
     const waits = args.items.map(rpkWord).includes('--exit-when-healthy');
     return printHealth(adminHosts, bootstrapServer, waits);
   }
+  // The address comes first, so that an option whose value is missing cannot take it as the value.
   const connection = bootstrapServer === undefined ? [] : ['--bootstrap-server', bootstrapServer];
   const imitated = [...connection, ...args.items.map(rpkWord)];
   if (Object.hasOwn(IMITATED, command) && !isOwnSyntax(newCommand(command), imitated))
     await newCommand(command).parseAsync(imitated, { from: 'user' });
-  else await runOwn([...syntax.own, ...ownArguments(args), ...connection]);
+  else await runOwn([...syntax.own, ...connection, ...ownArguments(args)]);
 }
 
 function newCommand(name: string): Command {

@@ -251,6 +251,24 @@ describe("rpk's topic commands", () => {
     expect(await configOf('defaults', 'cleanup.policy')).toContain('compact DYNAMIC');
   });
 
+  it('rpk topic produce writes nothing if an option lacks its value, as after an empty variable', async () => {
+    await run('rpk topic create unkeyed');
+    const { stderr } = await runCommand(
+      ['rpk', 'topic', 'produce', 'unkeyed', '-k'],
+      [],
+      runCommandLine,
+    );
+    expect(stderr).toContain('argument missing');
+    expect(await run('rpk topic consume unkeyed -o :end')).toBe('');
+  });
+
+  it('a key that begins with a hyphen is not taken for an option', async () => {
+    await run('rpk topic create hyphens');
+    await run('rpk topic produce hyphens -k -a', 'one\n');
+    await run('rpk topic produce hyphens -k b', 'two\n');
+    expect(await run('rpk topic consume hyphens -x --key=-a -f %s')).toBe('one');
+  });
+
   it("rpk's topic commands still take the options of odradek's", async () => {
     await run('rpk topic alter-config fines -p 3 --set flush.ms=8 -c flush.messages=5');
     const [topic] = JSON.parse(await run('rpk topic describe fines --json'));

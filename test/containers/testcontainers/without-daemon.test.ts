@@ -182,6 +182,23 @@ describe('exec', () => {
     },
   );
 
+  it.each([
+    'cluster health --format text',
+    'cluster info --format text',
+    'topic produce t -e hex < /dev/null',
+    'topic consume t -n 0 -e hex',
+  ])('rpk %s is passed on', async (words) => {
+    expect(await run.exec(shared, `rpk ${words}`)).toMatchObject({ code: 0 });
+  });
+
+  it.each(['--key=', '-k=', '--partition --partitions='])(
+    "the value of rpk's %s is not taken for an option that names the host's file",
+    async (option) => {
+      const script = `rpk topic consume t -n 0 ${option}--command-config=${hostFile}.absent`;
+      expect((await run.exec(shared, script)).output).not.toContain('cannot read');
+    },
+  );
+
   it("a tool does not read the host's file that a property of librdkafka names", async () => {
     const config = `printf 'security.protocol=SSL\\nssl.ca.location=%s' '${hostFile}' > c`;
     const { output } = await run.exec(
