@@ -29,11 +29,14 @@ const TYPO_DISTANCE_MAX = 2;
  * Reads the properties, and warns on standard error about misspelled connection keys: `security.protocl=SSL` must not
  * silently result in a plaintext connection.
  */
-export function readClientFile(path: string | undefined): Map<string, string> {
+export function readClientFile(path: string | undefined, asksForTls: boolean): Map<string, string> {
   if (path === undefined) return new Map();
   const properties = readPropertiesFile(path);
   translateSasl(properties);
-  translatePemFiles(properties);
+  translatePemFiles(
+    properties,
+    asksForTls || /SSL\s*$/i.test(properties.get('security.protocol') ?? ''),
+  );
   const ofBrokers = [...configDefinitions('broker').keys()].filter((key) => CONNECTION.test(key));
   const known = [...CLIENT_ONLY_KEYS, ...ofBrokers];
   for (const key of properties.keys()) {
@@ -66,15 +69,15 @@ function translateSasl(properties: Map<string, string>): void {
 }
 
 /** Replaces librdkafka's PEM files with Java's stores, unless the file configures those too. */
-function translatePemFiles(properties: Map<string, string>): void {
+function translatePemFiles(properties: Map<string, string>, usesTls: boolean): void {
   const given = [...properties.keys()];
   for (const [name, key] of PEM_PROPERTIES) {
     const path = properties.get(name)?.trim();
     const store = key.split('.', 2).join('.');
     if (!path || given.some((it) => it.startsWith(store))) continue;
     // `probe` and a directory stand for the system's CAs, which are the default.
-    if (name === 'ssl.ca.location' && !statSync(path, { throwIfNoEntry: false })?.isFile())
-      continue;
+    const isRequired = usesTls && name !== 'ssl.ca.location';
+    if (!isRequired && !statSync(path, { throwIfNoEntry: false })?.isFile()) continue;
     properties.set(key, readUserText(path)).set(`${store}.type`, 'PEM').delete(name);
   }
 }

@@ -35,7 +35,7 @@ export function clientOptions(
   const file = new Map([
     ...defaults,
     ...(options.clientProperties ?? []),
-    ...readClientFile(options.commandConfig),
+    ...readClientFile(options.commandConfig, options.tls === true || options.tlsCa !== undefined),
   ]);
   const named =
     options.bootstrapServer ??

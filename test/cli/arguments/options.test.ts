@@ -1,7 +1,7 @@
 // Tests the options that are resolved before any broker is contacted.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type ConnectionOptions, clientOptions } from '../../../src/cli/client-options.ts';
 import { parseStart } from '../../../src/cli/records/consume-start.ts';
 import { parseTopics } from '../../../src/cli/topic-selection.ts';
@@ -65,6 +65,15 @@ describe('the --command-config file', () => {
       'ssl.keystore.certificate.chain': 'the certificate',
       'ssl.keystore.key': 'the key',
     });
+  });
+
+  it("--command-config does not need librdkafka's PEM files without TLS", () => {
+    const absent = join(directory, 'absent.pem').replaceAll('\\', '/');
+    writeFileSync(commandConfig, `security.protocol=plaintext\nssl.key.location=${absent}`);
+    const written = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+    onTestFinished(() => written.mockRestore());
+    expect(clientOptions({ commandConfig }, {}).properties).toBeUndefined();
+    expect(() => clientOptions({ commandConfig, tls: true }, {})).toThrow('absent.pem');
   });
 
   it('--command-config warns about typos, but not about other client configs', () => {
