@@ -171,8 +171,9 @@ async function findKeyColumns(
   { keyColumn = [], nullValue }: CsvOptions,
   type: ValueType | null | undefined,
 ): Promise<{ ats: number[]; fields: FieldType[] | null; warnings: string[] }> {
-  const ats = [...new Set(keyColumn.map((it) => indexOf(names, it, '--key-column')))];
-  const last = ats.at(-1)!;
+  if (keyColumn.length === 0) return { ats: [], fields: null, warnings: [] };
+  const find = (name: string): number => indexOf(names, name, '--key-column');
+  const last = find(keyColumn.at(-1)!);
   const firstCell = async (): Promise<string | undefined> => {
     for await (const row of readRows(file)) {
       const cell = row.cells[last];
@@ -180,14 +181,17 @@ async function findKeyColumns(
     }
     return undefined;
   };
-  const fields = await keyFieldsOf(
-    ats.map((at) => names[at]!),
-    type,
-    firstCell,
-  );
-  if (fields !== null || ats.length < 2) return { ats, fields, warnings: [] };
-  const warning = `warning: the key is column ${names[last]} alone: several columns need a key schema that is a record`;
-  return { ats: [last], fields, warnings: [warning] };
+  if (type?.kind === 'record') {
+    const ats = [...new Set(keyColumn.map(find))];
+    const fields = await keyFieldsOf(
+      ats.map((at) => names[at]!),
+      type,
+      firstCell,
+    );
+    if (fields !== null) return { ats, fields, warnings: [] };
+  }
+  const warning = `warning: the key is column ${names[last]} alone: several columns can only fill the fields of a key schema`;
+  return { ats: [last], fields: null, warnings: new Set(keyColumn).size > 1 ? [warning] : [] };
 }
 
 /** Returns the options that describe how the file probably writes numbers and dates. */

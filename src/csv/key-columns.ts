@@ -9,16 +9,15 @@ import { isDateRecord } from './schema-formats.ts';
 const JSON_OBJECT = /^\{\s*["}]/;
 
 /**
- * Returns the field of the key that each column fills, or null if one column holds the whole key.
+ * Returns the field of the key that each column fills, or null if the last column holds the whole key.
  *
  * @param firstCell Returns the first value in the last of the columns.
  */
 export async function keyFieldsOf(
   names: readonly string[],
-  type: ValueType | null | undefined,
+  type: ValueType & { readonly kind: 'record' },
   firstCell: () => Promise<string | undefined>,
 ): Promise<FieldType[] | null> {
-  if (type?.kind !== 'record' || names.length === 0) return null;
   const fields = type.fields();
   if (names.length === 1) {
     if (isDateRecord(type) || JSON_OBJECT.test((await firstCell()) ?? '{}')) return null;
@@ -27,6 +26,7 @@ export async function keyFieldsOf(
   const { matches, missing } = matchFields(names, fields);
   const unknown = names.find((_, at) => matches[at] === undefined);
   if (unknown !== undefined) {
+    if (JSON_OBJECT.test((await firstCell()) ?? '')) return null;
     throw new UserError(
       `the key schema is a record that has no field for --key-column ${unknown}: ` +
         `its fields are ${fields.map(({ name }) => name).join(', ')}`,

@@ -156,6 +156,13 @@ it.each<[string, TestSchema, string, string[], string[]]>([
     ['', '{"shelf_id":4}'],
   ],
   [
+    'the whole key from JSON in the last of several columns',
+    avro(SHELF_ID),
+    'key,room\n"{""shelf_id"":4}",east',
+    ['room', 'key'],
+    ['{"shelf_id":4}'],
+  ],
+  [
     'several fields',
     avro(SHELF_ID, ROOM, { name: 'floor', type: 'int', default: 0 }),
     'shelf_id,room\n4,east',
@@ -187,14 +194,18 @@ it.each([
   await expect(keysOf(avro(SHELF_ID, ROOM), csv, ...columns)).rejects.toThrow(message);
 });
 
-it('warns that only the last --key-column counts if the key is no record', async () => {
-  const path = join(directory, 'plain.csv');
-  writeFileSync(path, 'a,b\n1,2\n');
-  const words = ['--csv', path, '--key-column', 'a', '--key-column', 'b'];
-  const { stderr } = await runCommand(['produce', 'plain', ...words, '-b', kafka.bootstrapServers]);
-  expect(stderr).toContain('warning: the key is column b alone');
-  expect(await odradek('consume', 'plain', '-x', '-f', '%k')).toBe('2');
-});
+it.each(['a b', 'b a b', 'none b'])(
+  'warns that only the last of the key columns %s counts if the key is no record',
+  async (columns) => {
+    const path = join(directory, 'plain.csv');
+    writeFileSync(path, 'a,b\n1,2\n');
+    const topic = `plain-${columns.replaceAll(' ', '-')}`;
+    const words = ['--csv', path, ...columns.split(' ').flatMap((it) => ['--key-column', it])];
+    const { stderr } = await runCommand(['produce', topic, ...words, '-b', kafka.bootstrapServers]);
+    expect(stderr).toContain('warning: the key is column b alone');
+    expect(await odradek('consume', topic, '-x', '-f', '%k')).toBe('2');
+  },
+);
 
 it('reads cells as the types of Protobuf and of JSON Schema', async () => {
   const csv = 'id;zip;total;at;note\n18446744073709551615;10115;2,50;31.01.2026 13:05 UTC;\n';
