@@ -10,6 +10,7 @@ import { describeFetchError, realFetch } from '../../http/real-fetch.ts';
 import { sleep } from '../../platform/timers.ts';
 import {
   type ClusterProperties,
+  CONFIG_BY_PROPERTY,
   clusterProperties,
 } from '../../protocol/config/redpanda-properties.ts';
 import { ConfigResourceType } from '../../protocol/config/resource-type.ts';
@@ -106,6 +107,7 @@ export async function setProperty(
   bootstrapServer: string | undefined,
   { operands, foreign }: RpkArguments,
 ): Promise<void> {
+  if (foreign.includes('-h') || foreign.includes('--help')) return printPropertyUsage();
   if (foreign.length > 0) throw new UserError(`rpk cluster config set has no option ${foreign[0]}`);
   const assignment = parseAssignment(operands);
   const present = await (adminHosts === undefined
@@ -114,6 +116,12 @@ export async function setProperty(
   const refusal = findPropertyRefusal(assignment, present);
   if (refusal !== null) throw new UserError(`the command ${refusal}`);
   printLine(`${assignment.property} is already ${assignment.value}`);
+}
+
+function printPropertyUsage(): void {
+  printLine('Usage: rpk cluster config set <property> <value> [--no-confirm]\n');
+  printLine('Changes nothing, and succeeds if the broker already has the value. The properties:');
+  for (const [property, key] of CONFIG_BY_PROPERTY) printLine(`  ${property} (${key})`);
 }
 
 function describeProperties(bootstrapServer: string | undefined): Promise<ClusterProperties> {

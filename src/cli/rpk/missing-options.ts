@@ -10,10 +10,12 @@ import { ownArguments } from './own-options.ts';
 import { RPK_COMMANDS } from './rpk-syntax.ts';
 import { isOwnFormat, kcatFormat, parseOffsets } from './rpk-values.ts';
 
+const OPTION_NAME = /^--?[a-z][\w.-]*$/i;
+
 /** A word with an unknown variable counts as supported. */
 export function findMissingRpkOption(args: RpkArguments): string | undefined {
-  const { command, foreign, items, operands } = args;
-  const unknown = foreign.find((it) => !it.includes('$') && !ownFlags(command).includes(it));
+  const { command, items, operands } = args;
+  const unknown = findUnknownOption(args);
   if (unknown !== undefined) return unknown;
   if (command === 'cluster config set') {
     const [property = ''] = operands.join('=').split('=');
@@ -21,6 +23,11 @@ export function findMissingRpkOption(args: RpkArguments): string | undefined {
   }
   const refused = items.filter((it) => typeof it !== 'string').find((it) => isRefused(args, it));
   return refused && `${refused.name} ${refused.value}`;
+}
+
+/** Returns the first option that neither the `rpk` command nor its `odradek` equivalent has. */
+export function findUnknownOption({ command, foreign }: RpkArguments): string | undefined {
+  return foreign.find((it) => OPTION_NAME.test(it) && !ownFlags(command).includes(it));
 }
 
 /** Returns the options of the equivalent `odradek` command, which `rpk` accepts too. */

@@ -7,6 +7,7 @@ import { collect, connectionOptions } from '../client-command.ts';
 import { findBootstrapServers } from '../client-options.ts';
 import { findProjectBroker, isBrokerAmbiguous, surveyProject } from '../default-broker.ts';
 import { printNote } from '../output.ts';
+import { findUnknownOption } from './missing-options.ts';
 import { ownArguments } from './own-options.ts';
 import { parseRpk, RPK_COMMANDS } from './rpk-syntax.ts';
 import { isOwnFormat } from './rpk-values.ts';
@@ -62,8 +63,11 @@ export async function runRpk(
   // The address comes first, so that an option whose value is missing cannot take it as the value.
   const connection = bootstrapServer === undefined ? [] : ['--bootstrap-server', bootstrapServer];
   const imitated = [...connection, ...args.items.map(rpkWord)];
-  if (Object.hasOwn(IMITATED, command) && !isOwnSyntax(newCommand(command), imitated))
-    await newCommand(command).parseAsync(imitated, { from: 'user' });
+  // The `odradek` command would report an option of rpk in place of the unknown one.
+  const isImitated =
+    Object.hasOwn(IMITATED, command) &&
+    (findUnknownOption(args) !== undefined || !isOwnSyntax(newCommand(command), imitated));
+  if (isImitated) await newCommand(command).parseAsync(imitated, { from: 'user' });
   else await runOwn([...syntax.own, ...connection, ...ownArguments(args)]);
 }
 

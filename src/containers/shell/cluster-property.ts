@@ -34,7 +34,7 @@ export function findPropertyRefusal(
   if (ALWAYS_ON.test(property))
     return value === 'true' ? null : `changes ${property}, which is always true in Odradek`;
   const key = CONFIG_BY_PROPERTY.get(property);
-  if (key === undefined) return `sets ${property}, which Odradek does not have`;
+  if (key === undefined) return `sets ${property}, which Odradek does not translate to a config`;
   let text: string | null;
   try {
     ({ text } = parseConfigValue(findBrokerDefinition(key)!, configText(key, value)));

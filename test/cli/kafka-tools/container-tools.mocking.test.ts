@@ -269,6 +269,12 @@ describe("rpk's topic commands", () => {
     expect(await run('rpk topic consume hyphens -x --key=-a -f %s')).toBe('one');
   });
 
+  it('rpk topic describe names the option that it lacks, and not one that it has', async () => {
+    const words = 'rpk topic describe loans -p --format json'.split(' ');
+    const { stderr } = await runCommand(words, [], runCommandLine);
+    expect(stderr).toContain("unknown option '--format'");
+  });
+
   it("rpk's topic commands still take the options of odradek's", async () => {
     await run('rpk topic alter-config fines -p 3 --set flush.ms=8 -c flush.messages=5');
     const [topic] = JSON.parse(await run('rpk topic describe fines --json'));
@@ -277,6 +283,10 @@ describe("rpk's topic commands", () => {
       expect.objectContaining({ name: 'fines', partitions: 3 }),
     );
   });
+});
+
+it('rpk cluster config set --help prints its usage', async () => {
+  expect(await run('rpk cluster config set --help')).toContain('auto_create_topics_enabled');
 });
 
 describe.each(['Kafka', 'admin'])('rpk cluster config set through the %s API', (api) => {
@@ -301,7 +311,7 @@ describe.each(['Kafka', 'admin'])('rpk cluster config set through the %s API', (
     ['log_compression_type none', '--override compression.type=uncompressed'],
     ['log_retention_ms=-1', '--override log.retention.ms=-1'],
     ['default_topic_partitions many', 'num.partitions'],
-    ['enable_sasl true', 'enable_sasl, which Odradek does not have'],
+    ['enable_sasl true', 'enable_sasl, which Odradek does not translate'],
     ['auto_create_topics_enabled', 'a property and a value'],
   ])('rpk cluster config set refuses %s', async (words, message) => {
     await expect(set(words)).rejects.toThrow(message);
