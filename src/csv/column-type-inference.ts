@@ -81,8 +81,10 @@ export class ColumnTypeInference {
       const hint = this.fits.some((it) => it.format.convert(text) !== null)
         ? ' in the format of the lines above'
         : '';
+      const { name, purpose } = this.declaredType;
+      const type = purpose === undefined ? name : `${name} for ${purpose}`;
       throw new UserError(
-        `line ${line}: "${text.slice(0, 100)}" in column ${this.name} is not a valid ${this.declaredType.name}${hint}: ` +
+        `line ${line}: "${text.slice(0, 100)}" in column ${this.name} is not a valid ${type}${hint}: ` +
           this.declaredType.advise(text),
       );
     }

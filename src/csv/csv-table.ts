@@ -11,9 +11,9 @@ import { ColumnTypeInference } from './column-type-inference.ts';
 import { CsvColumn } from './csv-column.ts';
 import { type CsvFile, openCsvFile, type Row, readRows, sampleRows } from './csv-file.ts';
 import { checkWidth, columnNames, findHeader } from './csv-header.ts';
-import { keyFieldsOf, recordKeyOf } from './key-columns.ts';
+import { keyFieldsOf, mixedKeysCheck, recordKeyOf } from './key-columns.ts';
 import { fieldsOfColumns, type SchemaTypes } from './schema-columns.ts';
-import { declaredTypeOf, formatsOf } from './schema-formats.ts';
+import { declaredTypeOf, formatsOf, isDateRecord } from './schema-formats.ts';
 
 export type CsvOptions = {
   /** The column that holds the key or, if its schema is a record, the columns that fill its fields. */
@@ -54,15 +54,27 @@ export type CsvTable = TableSize & {
 };
 
 /** What is learned about the column with the index `at`. A key column has a second survey if the key has a schema. */
-type Survey = { readonly at: number; readonly inference: ColumnTypeInference };
+type Survey = {
+  readonly at: number;
+  readonly inference: ColumnTypeInference;
+  readonly check?: ((cell: string, line: number) => void) | undefined;
+};
+
+type NewSurvey = (at: number, type: ValueType | undefined, purpose?: string) => Survey;
+
+/** The indexes of the key's columns, and their fields unless one column holds the whole key. */
+type KeyColumns = {
+  readonly ats: readonly number[];
+  readonly fields: readonly FieldType[] | null;
+  readonly warnings: readonly string[];
+};
 
 type Sheet = { readonly file: CsvFile; readonly header: Row; readonly names: readonly string[] };
 
 type Columns = {
   readonly columns: readonly CsvColumn[];
   keyOf(row: Row): string | null;
-  readonly description: string;
-  readonly warnings: readonly string[];
+  readonly notes: readonly string[];
   readonly size: TableSize;
   readonly hasAllKeys: boolean;
 };
@@ -85,12 +97,8 @@ export async function openCsvTable(
   const header =
     options.headerLine === undefined ? findHeader(sample) : await rowAt(file, options.headerLine);
   const sheet = { file, header, names: columnNames(header) };
-  const { columns, keyOf, description, warnings, size, hasAllKeys } = await readColumns(
-    sheet,
-    options,
-    types,
-    onProgress,
-  );
+  const layout = await readColumns(sheet, options, types, onProgress);
+  const { columns, keyOf, size, hasAllKeys } = layout;
   const notes = [
     ...(file.charset === 'windows-1252' && options.charset === undefined
       ? ['the text is not UTF-8 and is read as Windows-1252; --charset selects another encoding']
@@ -98,8 +106,7 @@ export async function openCsvTable(
     ...(sample[0]!.line < header.line
       ? [`the header is line ${header.line}; the lines above it are skipped`]
       : []),
-    `columns: ${description}`,
-    ...warnings,
+    ...layout.notes,
   ];
   async function* records(): AsyncGenerator<CsvRecord> {
     for await (const row of readRows(file)) {
@@ -128,9 +135,9 @@ async function readColumns(
     typeof matches[at] === 'object' ? matches[at] : null;
   const newSurvey = surveyFactory(names, options);
   const surveys = names.map((_, at) => newSurvey(at, fieldAt(at)?.type));
-  const keySurveys = key.ats.map((at, i) =>
-    types?.keyType ? newSurvey(at, key.fields?.[i]?.type ?? types.keyType) : surveys[at]!,
-  );
+  const keySurveys = types?.keyType
+    ? typedKeySurveys(key, types.keyType, newSurvey)
+    : key.ats.map((at) => surveys[at]!);
   const size = await survey(
     sheet,
     [...new Set([...surveys, ...keySurveys])],
@@ -150,27 +157,51 @@ async function readColumns(
   });
   const columns = used.map((it) => open(it, fieldAt(it.at)));
   const keys = keySurveys.map((it, i) => open(it, key.fields?.[i] ?? null));
+  const describe = ({ inference }: Survey): string => inference.describe(inference.decide(likely));
+  const keyParts = keySurveys.map((it, i) =>
+    key.fields === null ? describe(it) : `${describe(it)} as the field ${key.fields[i]!.name}`,
+  );
   return {
     columns,
     keyOf(row) {
       if (key.fields !== null) return recordKeyOf(keys, row);
       return (types?.keyType ? keys[0]?.json(row) : keys[0]?.text(row)) ?? null;
     },
-    description: used
-      .map(({ inference }) => inference.describe(inference.decide(likely)))
-      .join(', '),
-    warnings: [...used.flatMap(({ inference }) => inference.warnings), ...key.warnings],
+    notes: [
+      `columns: ${used.map(describe).join(', ')}`,
+      ...(types?.keyType && keyParts.length > 0 ? [`key: ${keyParts.join(', ')}`] : []),
+      ...new Set([...used, ...keySurveys].flatMap(({ inference }) => inference.warnings)),
+      ...key.warnings,
+    ],
     size,
     hasAllKeys: keySurveys.some(({ inference }) => inference.cellCount === size.rowCount),
   };
 }
 
-/** Returns the indexes of the key's columns, and their fields unless one column holds the whole key. */
+/** Starts the surveys of the key's columns, with the types of the key's schema. */
+function typedKeySurveys(
+  { ats, fields }: KeyColumns,
+  type: ValueType,
+  newSurvey: NewSurvey,
+): Survey[] {
+  const hasTwoForms = ats.length === 1 && type.kind === 'record' && !isDateRecord(type);
+  return ats.map((at, i) => {
+    const field = fields?.[i];
+    const purpose = field === undefined ? 'the key' : `the key's field ${field.name}`;
+    const { inference } = newSurvey(at, field?.type ?? type, purpose);
+    return {
+      at,
+      inference,
+      check: hasTwoForms ? mixedKeysCheck(inference.name, fields === null) : undefined,
+    };
+  });
+}
+
 async function findKeyColumns(
   { file, header, names }: Sheet,
   { keyColumn = [], nullValue }: CsvOptions,
   type: ValueType | null | undefined,
-): Promise<{ ats: number[]; fields: FieldType[] | null; warnings: string[] }> {
+): Promise<KeyColumns> {
   if (keyColumn.length === 0) return { ats: [], fields: null, warnings: [] };
   const find = (name: string): number => indexOf(names, name, '--key-column');
   const last = find(keyColumn.at(-1)!);
@@ -231,7 +262,7 @@ function isData({ line, cells }: Row, header: Row): boolean {
 function surveyFactory(
   names: readonly string[],
   { textColumn = [], decimal, dateOrder, timeZone }: CsvOptions,
-): (at: number, type: ValueType | undefined) => Survey {
+): NewSurvey {
   const chosen = { number: decimal, date: dateOrder, boolean: undefined, json: undefined };
   const formats = CELL_FORMATS.filter(({ type, option }) => option.endsWith(chosen[type] ?? ''));
   const zone = timeZone === undefined ? null : openCellZone(timeZone);
@@ -240,11 +271,11 @@ function surveyFactory(
       it === '*' ? [...names.keys()] : indexOf(names, it, '--text-column'),
     ),
   );
-  return (at, type) => {
+  return (at, type, purpose) => {
     const name = names[at]!;
     if (text.has(at)) return { at, inference: new ColumnTypeInference(name, []) };
     if (type === undefined) return { at, inference: new ColumnTypeInference(name, formats) };
-    const declared = declaredTypeOf(type, formats, zone);
+    const declared = { ...declaredTypeOf(type, formats, zone), purpose };
     return {
       at,
       inference: new ColumnTypeInference(name, formatsOf(type, formats, zone), declared),
@@ -266,9 +297,11 @@ async function survey(
   for await (const row of readRows(file, (bytes) => onProgress(bytes / size))) {
     if (!isData(row, header)) continue;
     checkWidth(row, header);
-    for (const { at, inference } of surveys) {
+    for (const { at, inference, check } of surveys) {
       const cell = row.cells[at] ?? '';
-      if (cell !== '' && cell !== nullValue) inference.add(cell, row.line);
+      if (cell === '' || cell === nullValue) continue;
+      check?.(cell, row.line);
+      inference.add(cell, row.line);
     }
     last = row;
     rowCount++;

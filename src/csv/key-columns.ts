@@ -6,7 +6,7 @@ import type { Row } from './csv-file.ts';
 import { matchFields } from './schema-columns.ts';
 import { isDateRecord } from './schema-formats.ts';
 
-const JSON_OBJECT = /^\{\s*["}]/;
+const JSON_OBJECT = /^\s*\{\s*["}]/;
 
 /**
  * Returns the field of the key that each column fills, or null if the last column holds the whole key.
@@ -36,6 +36,20 @@ export async function keyFieldsOf(
   throw new UserError(
     `the key schema is a record that also requires ${missing.name}: repeat --key-column for each field`,
   );
+}
+
+/** Returns the check that a single key column has whole keys either in all its cells or in none. */
+export function mixedKeysCheck(
+  name: string,
+  hasWholeKeys: boolean,
+): (cell: string, line: number) => void {
+  return (cell, line) => {
+    if (JSON_OBJECT.test(cell) === hasWholeKeys) return;
+    throw new UserError(
+      `line ${line}: column ${name} has both JSON objects, which are whole keys, and other values: ` +
+        'write all keys in one form',
+    );
+  };
 }
 
 /** Returns the JSON object of a row's key, or null if all its cells are empty. */

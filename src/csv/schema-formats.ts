@@ -13,6 +13,8 @@ type TimestampType = Extract<ValueType, { kind: 'timestamp' }>;
 /** A type that a schema gives a column. */
 export type DeclaredType = {
   readonly name: string;
+  /** What has this type, if it is not a field of the value. */
+  readonly purpose?: string | undefined;
   /** Says what to do about a cell that does not fit. */
   advise(cell: string): string;
   /** Says why a valid cell may not mean what it is read as, or returns null. */

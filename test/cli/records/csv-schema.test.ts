@@ -19,7 +19,7 @@ const avro = (...fields: object[]): TestSchema => ({
 });
 const withColumn = (type: unknown) => avro({ name: 'n', type: 'int' }, { name: 'a', type });
 
-async function odradek(...words: string[]): Promise<string> {
+function runWithSchema(...words: string[]) {
   const addresses = [
     '-b',
     kafka.bootstrapServers,
@@ -27,7 +27,11 @@ async function odradek(...words: string[]): Promise<string> {
     '--registry',
     kafka.schemaRegistryUrl,
   ];
-  return (await runCommand([...words, ...addresses])).stdout.toString().trim();
+  return runCommand([...words, ...addresses]);
+}
+
+async function odradek(...words: string[]): Promise<string> {
+  return (await runWithSchema(...words)).stdout.toString().trim();
 }
 
 async function register(subject: string, { type: schemaType, schema }: TestSchema): Promise<void> {
@@ -192,6 +196,32 @@ it.each([
   ['shelf_id,room\nx,east', ['shelf_id', 'room'], '"x" in column shelf_id is not a valid integer'],
 ])('%j with the key columns %j does not fit a record', async (csv, columns, message) => {
   await expect(keysOf(avro(SHELF_ID, ROOM), csv, ...columns)).rejects.toThrow(message);
+});
+
+it.each([
+  ['id,room\n007,a\n"{""id"":""x""}",b', 'line 3: column id has both JSON objects'],
+  ['id,room\n"{""id"":""x""}",a\n007,b', 'line 3: column id has both JSON objects'],
+])('refuses the key column of %j, which mixes whole keys with fields', async (csv, message) => {
+  await expect(keysOf(avro({ name: 'id', type: 'string' }), csv, 'id')).rejects.toThrow(message);
+});
+
+it("names the key's field for a cell that fits only the value's", async () => {
+  await expect(keysOf(avro(SHELF_ID), 'room\neast', 'room')).rejects.toThrow(
+    `"east" in column room is not a valid integer for the key's field shelf_id`,
+  );
+});
+
+it.each<[string, TestSchema, string]>([
+  ['field', avro({ name: 'id', type: 'string' }), ' as the field id'],
+  ['whole', { schema: '"string"' }, ''],
+])('describes a column that only the key has, with its warnings: %s', async (topic, key, field) => {
+  await register(`${topic}-key`, key);
+  await register(`${topic}-value`, avro(ROOM));
+  const path = join(directory, 'key.csv');
+  writeFileSync(path, 'code,room\n1.21209E+18,west\n');
+  const { stderr } = await runWithSchema('produce', topic, '--csv', path, '--key-column', 'code');
+  expect(stderr).toMatch(/warning: .*1\.21209E\+18/);
+  expect(stderr).toContain(`key: code (text)${field}\n`);
 });
 
 it.each(['a b', 'b a b', 'none b'])(
