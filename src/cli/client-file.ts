@@ -25,6 +25,9 @@ const CLIENT_ONLY_KEYS: readonly string[] = [
  */
 const TYPO_DISTANCE_MAX = 2;
 
+/** Removes a property of librdkafka with a warning, if the file has it. */
+type Ignore = (key: string, reason: string) => void;
+
 /**
  * Reads the properties, and warns on standard error about misspelled connection keys: `security.protocl=SSL` must not
  * silently result in a plaintext connection.
@@ -32,11 +35,14 @@ const TYPO_DISTANCE_MAX = 2;
 export function readClientFile(path: string | undefined, asksForTls: boolean): Map<string, string> {
   if (path === undefined) return new Map();
   const properties = readPropertiesFile(path);
-  translateSasl(properties);
-  translatePemFiles(
-    properties,
-    asksForTls || /SSL\s*$/i.test(properties.get('security.protocol') ?? ''),
-  );
+  const ignore: Ignore = (key, reason) => {
+    if (!properties.delete(key)) return;
+    printNote(`${key} is ignored (from ${findConfigOrigin(key, { configFile: path })}): ${reason}`);
+  };
+  translateSasl(properties, ignore);
+  translateVerification(properties, ignore);
+  const usesTls = asksForTls || /SSL\s*$/i.test(properties.get('security.protocol') ?? '');
+  translatePemFiles(properties, usesTls, ignore);
   const ofBrokers = [...configDefinitions('broker').keys()].filter((key) => CONNECTION.test(key));
   const known = [...CLIENT_ONLY_KEYS, ...ofBrokers];
   for (const key of properties.keys()) {
@@ -53,31 +59,59 @@ export function passwordLogin(username: string, password: string): string {
   return jaasConfigText({ name: SCRAM_MODULE, options });
 }
 
+/** Returns the name under which the file sets one of Java's properties, which may be librdkafka's name. */
+export function nameInClientFile(key: string, configFile: string): string {
+  const [name] = [...PEM_PROPERTIES].find(([, ofJava]) => ofJava === key) ?? [key];
+  const hasLine = (it: string): boolean => findConfigOrigin(it, { configFile }) !== configFile;
+  return !hasLine(key) && hasLine(name) ? name : key;
+}
+
 /** Replaces librdkafka's SASL properties with Java's, unless the file has those too. */
-function translateSasl(properties: Map<string, string>): void {
+function translateSasl(properties: Map<string, string>, ignore: Ignore): void {
   const [mechanism, username, password] = ['mechanisms', 'username', 'password'].map((it) =>
     properties.get(`sasl.${it}`),
   );
-  if (mechanism !== undefined && !properties.has('sasl.mechanism')) {
+  if (properties.has('sasl.mechanism')) ignore('sasl.mechanisms', 'sasl.mechanism applies');
+  else if (mechanism !== undefined)
     properties.set('sasl.mechanism', mechanism).delete('sasl.mechanisms');
-  }
-  if (username !== undefined && password !== undefined && !properties.has('sasl.jaas.config')) {
+  if (properties.has('sasl.jaas.config')) {
+    for (const key of ['sasl.username', 'sasl.password']) ignore(key, 'sasl.jaas.config applies');
+  } else if (username === undefined) ignore('sasl.password', 'sasl.username is not set');
+  else if (password === undefined) ignore('sasl.username', 'sasl.password is not set');
+  else {
     properties.set('sasl.jaas.config', passwordLogin(username, password));
     properties.delete('sasl.username');
     properties.delete('sasl.password');
   }
 }
 
+/** Handles librdkafka's two ways to verify less of a broker's certificate. */
+function translateVerification(properties: Map<string, string>, ignore: Ignore): void {
+  const ofHostName = 'ssl.endpoint.identification.algorithm';
+  if (properties.get(ofHostName)?.trim().toLowerCase() === 'none') properties.set(ofHostName, '');
+  const ofChain = 'enable.ssl.certificate.verification';
+  if (/^(?:false|f|0)\s*$/i.test(properties.get(ofChain) ?? ''))
+    ignore(ofChain, 'certificates are always verified');
+}
+
 /** Replaces librdkafka's PEM files with Java's stores, unless the file configures those too. */
-function translatePemFiles(properties: Map<string, string>, usesTls: boolean): void {
+function translatePemFiles(
+  properties: Map<string, string>,
+  usesTls: boolean,
+  ignore: Ignore,
+): void {
   const given = [...properties.keys()];
   for (const [name, key] of PEM_PROPERTIES) {
     const path = properties.get(name)?.trim();
     const store = key.split('.', 2).join('.');
-    if (!path || given.some((it) => it.startsWith(store))) continue;
-    // `probe` and a directory stand for the system's CAs, which are the default.
-    const isRequired = usesTls && name !== 'ssl.ca.location';
-    if (!isRequired && !statSync(path, { throwIfNoEntry: false })?.isFile()) continue;
-    properties.set(key, readUserText(path)).set(`${store}.type`, 'PEM').delete(name);
+    const ofJava = given.find((it) => it.startsWith(store));
+    const isCa = name === 'ssl.ca.location';
+    const isRequired = usesTls && !isCa;
+    // `probe` stands for the system's CAs, which are the default.
+    if (!path || (isCa && path === 'probe')) properties.delete(name);
+    else if (ofJava !== undefined) ignore(name, `${ofJava} applies`);
+    else if (!isRequired && !statSync(path, { throwIfNoEntry: false })?.isFile())
+      ignore(name, `${path} is not a file`);
+    else properties.set(key, readUserText(path)).set(`${store}.type`, 'PEM').delete(name);
   }
 }

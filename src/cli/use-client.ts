@@ -6,6 +6,7 @@ import { Admin } from '../client/admin/admin.ts';
 import { Client, EndpointType } from '../client/client.ts';
 import { PropertyError } from '../client/kafka-error.ts';
 import { configErrorMessage } from '../platform/config/config-sources.ts';
+import { nameInClientFile } from './client-file.ts';
 import { type ConnectionOptions, clientOptions } from './client-options.ts';
 import { addNameSuggestion } from './name-suggestions.ts';
 
@@ -48,7 +49,7 @@ export function useSuggestingAdmin(
 function withConfigLocation(error: unknown, configFile: string | undefined): unknown {
   if (!(error instanceof UserError) || configFile === undefined) return error;
   const key = findCause(error, PropertyError)?.key;
-  return key === undefined
-    ? error
-    : new UserError(configErrorMessage(key, error.message, { configFile }));
+  if (key === undefined) return error;
+  const name = nameInClientFile(key, configFile);
+  return new UserError(configErrorMessage(name, error.message.replace(key, name), { configFile }));
 }

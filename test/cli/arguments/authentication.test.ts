@@ -75,6 +75,17 @@ describe('commands', () => {
     await expect(run(plain, [...LIST, '--command-config', file])).rejects.toThrow(file + message);
   });
 
+  it.each(['ssl.ca.location', 'ssl.certificate.location', 'ssl.key.location'])(
+    "an error about the file of librdkafka's %s has that name and its line",
+    async (key) => {
+      const [file, pem] = [join(directory, 'invalid.properties'), join(directory, 'invalid.pem')];
+      writeFileSync(pem, 'no PEM');
+      writeFileSync(file, `security.protocol=ssl\n${key}=${pem.replaceAll('\\', '/')}`);
+      const listed = run(encrypted, [...LIST, '--command-config', file]);
+      await expect(listed).rejects.toThrow(`${file}:2: ${key}: `);
+    },
+  );
+
   it.each(['PLAIN', 'SCRAM-SHA-512'])(
     "commands accept librdkafka's properties with %s",
     async (name) => {

@@ -56,9 +56,9 @@ describe('the --command-config file', () => {
     writeFileSync(commandConfig, lines.join('\n'));
     const written = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
     const { properties } = clientOptions({ commandConfig }, {});
-    const ignored = written.mock.calls.map(([text]) => /config (\S+)/.exec(String(text))![1]);
+    const ignored = written.mock.calls.map(([text]) => /(\S+) is ignored/.exec(String(text))![1]);
     written.mockRestore();
-    expect(ignored).toEqual(['sasl.username', 'sasl.password', 'ssl.ca.location']);
+    expect(ignored).toEqual(['sasl.username', 'sasl.password']);
     expect(Object.fromEntries(properties!)).toMatchObject({
       'sasl.jaas.config': 'java',
       'ssl.keystore.type': 'PEM',
@@ -74,6 +74,29 @@ describe('the --command-config file', () => {
     onTestFinished(() => written.mockRestore());
     expect(clientOptions({ commandConfig }, {}).properties).toBeUndefined();
     expect(() => clientOptions({ commandConfig, tls: true }, {})).toThrow('absent.pem');
+  });
+
+  it.each([
+    ['ssl.ca.location=absent.pem', 'absent.pem is not a file'],
+    ['ssl.ca.location=.', '. is not a file'],
+    ['ssl.ca.location=ca.pem\nssl.truststore.location=ca.jks', 'ssl.truststore.location applies'],
+    ['sasl.mechanisms=PLAIN\nsasl.mechanism=SCRAM-SHA-256', 'sasl.mechanism applies'],
+    ['sasl.password=secret', 'sasl.username is not set'],
+    ['enable.ssl.certificate.verification=false', 'certificates are always verified'],
+  ])('--command-config says why it ignores the first line of %j', (lines, reason) => {
+    writeFileSync(commandConfig, `${lines}\nsecurity.protocol=ssl`);
+    const written = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+    onTestFinished(() => written.mockRestore());
+    clientOptions({ commandConfig }, {});
+    expect(written.mock.calls.map(([text]) => text)).toEqual([
+      `${lines.split('=')[0]} is ignored (from ${commandConfig}:1): ${reason}\n`,
+    ]);
+  });
+
+  it("--command-config accepts librdkafka's way to disable host name verification", () => {
+    const key = 'ssl.endpoint.identification.algorithm';
+    writeFileSync(commandConfig, `security.protocol=ssl\n${key}=none`);
+    expect(clientOptions({ commandConfig }, {}).properties!.get(key)).toBe('');
   });
 
   it('--command-config warns about typos, but not about other client configs', () => {
@@ -93,10 +116,10 @@ describe('the --command-config file', () => {
     written.mockRestore();
     const from = (line: number): string => `is ignored (from ${commandConfig}:${line})`;
     expect(notes).toEqual([
+      `sasl.username ${from(4)}: sasl.password is not set\n`,
       `unknown config security.protocl ${from(1)}: did you mean security.protocol?\n`,
       `unknown config sasl.mechanisn ${from(2)}: did you mean sasl.mechanism?\n`,
       `unknown config securty.protocol ${from(3)}: did you mean security.protocol?\n`,
-      `unknown config sasl.username ${from(4)}\n`,
     ]);
   });
 });
