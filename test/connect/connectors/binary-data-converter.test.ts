@@ -58,7 +58,7 @@ it.each<Data>([TEXT, decimal, { schema: { type: 'string', optional: true }, valu
   'BinaryDataConverter without a delegate refuses what is not bytes: %#',
   async (data) => {
     const converter = await open({});
-    expect(() => converter.encode('t', data)).toThrow('set delegate.converter.type');
+    expect(() => converter.encode('t', data)).toThrow(`set ${DELEGATE}`);
   },
 );
 

@@ -38,7 +38,8 @@ export const binaryDataConverter: DelegatingPlugin = {
   create: (_config, { role }) =>
     binaryConverter((topic, { schema, value }) => {
       const type = value === null ? schema!.type : typeNameOf(value);
-      const advice = role === 'header' ? 'use another header converter' : `set ${DELEGATE}`;
+      const advice =
+        role === 'header' ? 'use another header converter' : `set ${role}.converter.${DELEGATE}`;
       throw new DataError(
         `BinaryDataConverter expects bytes, but a ${role} for ${topic} has the type ${type}: ${advice}`,
       );
