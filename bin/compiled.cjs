@@ -122,6 +122,7 @@ function writeCacheFile(path, seconds, script) {
     fs.writeFileSync(temporaryPath, script.createCachedData(), { flush: true });
     fs.utimesSync(temporaryPath, seconds, seconds);
     fs.renameSync(temporaryPath, path);
+    removeTemporaryFiles(path);
   } catch {
     attempt(() => fs.rmSync(temporaryPath, { force: true }));
   }
@@ -129,6 +130,17 @@ function writeCacheFile(path, seconds, script) {
 
 function temporaryPathOf(path) {
   return `${path}.${Math.random().toString(36).slice(2)}`;
+}
+
+/**
+ * Removes the temporary files of a cache that has just been saved. A signal leaves one behind if it ends the writer. A
+ * concurrent writer only fails to replace the cache.
+ */
+function removeTemporaryFiles(path) {
+  for (const name of fs.readdirSync(dirname(path))) {
+    if (name.startsWith(`${basename(path)}.`))
+      fs.rmSync(join(dirname(path), name), { force: true });
+  }
 }
 
 /** Creates the named cache directories and returns the usable ones. The installation may belong to another user. */
@@ -259,6 +271,7 @@ async function saveCacheFile({ path, name, seconds, script }, cacheName) {
     await rename(temporaryPath, path);
     // The restart's cache was missing or invalid. An invalid one would hide this cache.
     if (cacheName === 'start') await rm(join(path, '../../restart', name), { force: true });
+    removeTemporaryFiles(path);
   } catch {
     // The next run compiles the script again.
     await rm(temporaryPath, { force: true }).catch(() => {});

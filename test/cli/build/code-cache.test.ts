@@ -179,6 +179,17 @@ describe('on a fresh installation', () => {
     expect(cacheFiles()).toEqual(saved);
   });
 
+  it('odradek run removes the temporary file of a run that was interrupted while it saved its cache', async () => {
+    const env = withPreload(`
+      if (process.argv[2] === 'run') require('node:fs').renameSync = () => process.kill(process.pid, 'SIGKILL');`);
+    const temporaryFiles = () =>
+      Object.keys(cacheFiles()).filter((name) => /^run\/.*\.cjs\./.test(name));
+    await expect(odradek(['run', ...EMPTY_COMMAND], env)).rejects.toThrow();
+    expect(temporaryFiles()).toHaveLength(1);
+    await odradek(['run', ...EMPTY_COMMAND]);
+    expect(temporaryFiles()).toEqual([]);
+  });
+
   it('odradek run spawns its broker before it loads the large chunks', async () => {
     const env = withPreload(`
       if (process.argv[2] === 'run') {
@@ -206,6 +217,14 @@ describe('on a fresh installation', () => {
     await odradek(words).catch(() => {});
     expect(cacheFiles()).toEqual({});
   });
+});
+
+it('removes the temporary file of a process that was killed while it saved the cache', () => {
+  const kill = "require('node:fs').promises.rename = () => process.kill(process.pid, 'SIGKILL');";
+  expect(() => run(kill + RUN)).toThrow();
+  expect(keptFiles().map((path) => basename(path))).toEqual([expect.stringContaining(`${OTHER}.`)]);
+  run();
+  expect(keptFiles().map((path) => basename(path))).toEqual([OTHER]);
 });
 
 it('recompiles a changed source, even if its length is the same', () => {
