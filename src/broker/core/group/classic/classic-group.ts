@@ -271,12 +271,14 @@ export function startNextGeneration(group: ClassicGroup, wallMs: number): void {
 export function electJoinedLeader(group: ClassicGroup, connections: MemberConnections): boolean {
   if (group.leaderId === null) return false;
   const hasJoined = ({ awaitedJoin }: ClassicMember): boolean => awaitedJoin !== null;
-  if (!group.isLeaderProvisional && hasJoined(group.memberById.get(group.leaderId)!)) return true;
-  return electLeader(group, [...group.memberById.values()].filter(hasJoined), connections);
+  const leader = group.memberById.get(group.leaderId)!;
+  if (!group.isLeaderProvisional && hasJoined(leader)) return true;
+  // A static restart makes a provisional leader the newest member, but Apache Kafka keeps it as the leader.
+  return electLeader(group, [leader, ...group.memberById.values()].filter(hasJoined), connections);
 }
 
 /**
- * Makes the oldest connected candidate the leader, or else the oldest one. A disconnected leader sends no assignment, so
+ * Makes the first connected candidate the leader, or else the first one. A disconnected leader sends no assignment, so
  * the others would wait for its session timeout. Apache Kafka takes any member, by the order of a hash map. Returns false
  * if there is no candidate.
  */
