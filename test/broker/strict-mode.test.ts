@@ -162,6 +162,16 @@ describe.each([true, false])('with odradek.strict=%s', (isStrict) => {
     expect(withFlushInterval('1000')).toBe(NONE);
   });
 
+  it('only strict mode refuses to disable an unknown feature', () => {
+    const sim = started();
+    const disable = (feature: string) =>
+      sim.requestOnce('UpdateFeatures', 2, {
+        featureUpdates: [{ feature, maxVersionLevel: 0, upgradeType: 2 }],
+      }).errorCode;
+    expect(disable('no.such')).toBe(isStrict ? ErrorCode.INVALID_UPDATE_VERSION : NONE);
+    expect(disable('share.version')).toBe(NONE);
+  });
+
   it('only strict mode waits for the session of a killed broker', () => {
     const cluster = new SimCluster({ seed: 1, properties: mode }).start();
     const controller = cluster.findController()!;

@@ -31,6 +31,7 @@ export type Difference =
   | 'changedList'
   | 'tiedAssignors'
   | 'inheritedValue'
+  | 'unknownFeature'
   | 'promptAssignment'
   | 'rebalanceDelay'
   | 'kafkaPythonDelay'
@@ -118,6 +119,12 @@ export const DIFFERENCES: Readonly<Record<Difference, Row>> = {
     'A topic sets a config, and inherits a value that only a broker may have, such as `log.flush.interval.ms=-1`',
     'Returns INVALID_CONFIG',
     "Checks only the topic's own values",
+  ],
+  unknownFeature: [
+    'response',
+    'UpdateFeatures disables a feature that does not exist',
+    'Returns INVALID_UPDATE_VERSION',
+    'Succeeds',
   ],
   promptAssignment: [
     'response',

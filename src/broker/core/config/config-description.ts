@@ -103,7 +103,8 @@ export function describeTopicConfigs(
     if (!isOwn && isUnlisted(definition, broker)) continue;
     const brokerName = brokerConfigByTopicConfig.get(name);
     const synonyms = brokerName === undefined ? [] : brokerSynonyms(broker, brokerName);
-    const value = values.get(name)!.text;
+    // Apache Kafka prints its internal config as it was written.
+    const value = isOwn && name === 'internal.segment.bytes' ? own : values.get(name)!.text;
     if (isOwn) {
       synonyms.unshift({ name, value, source: ConfigSource.DYNAMIC_TOPIC_CONFIG });
     }

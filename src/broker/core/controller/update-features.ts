@@ -11,6 +11,7 @@ import type {
   UpdateFeaturesRequestFeatureUpdateKey,
   UpdateFeaturesResponse,
 } from '../../../protocol/generated/update-features.ts';
+import { isKafka3 } from '../../../protocol/kafka-release.ts';
 import {
   ELIGIBLE_LEADER_REPLICAS_FEATURE,
   KRAFT_VERSION_FEATURE,
@@ -116,6 +117,11 @@ function updateOne(
     if (upgradeType === UpgradeType.UPGRADE) records.push({ kind: 'NoOpRecord' });
     return NO_ERROR;
   } else {
+    const { config } = context;
+    // Kafka 3 does not check the name.
+    const isUnknown = supportedFeatures(null).every(({ name }) => name !== feature);
+    if (isUnknown && !config.differsIn('unknownFeature') && !isKafka3(config.kafkaRelease))
+      return refuse(`Feature ${feature} not found.`);
     const needed = neededMetadataVersion(feature, level);
     const proposed = levelIn(updates, METADATA_VERSION_FEATURE) || metadataVersionOf(context.image);
     if (proposed < needed) {

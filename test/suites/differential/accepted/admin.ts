@@ -1,5 +1,30 @@
 /** The accepted differences that concern topics, configs, ACLs, quotas and credentials. */
-import { type Accepted, isSurplusCopy, kafkaMessage, requested } from './entry.ts';
+import { isMessage } from '../step.ts';
+import { type Accepted, isSurplusCopy, kafkaMessage, requested, type Scene } from './entry.ts';
+
+const APPEND = 2;
+
+/** Kafka's error has an entry for each name in the request, even for a repeated one or one beyond the limit, and no cursor. */
+function hasFailedEveryTopic({ difference: { kafka, odradek, path } }: Scene): boolean {
+  if (path === 'nextCursor') return kafka === null && isMessage(odradek);
+  if (path === 'topics')
+    return (
+      odradek === undefined && isMessage(kafka) && kafka['errorCode'] === 'UNKNOWN_SERVER_ERROR'
+    );
+  const own = [
+    'NONE',
+    'INVALID_TOPIC_EXCEPTION',
+    'UNKNOWN_TOPIC_OR_PARTITION',
+    'TOPIC_AUTHORIZATION_FAILED',
+  ];
+  return kafka === 'UNKNOWN_SERVER_ERROR' && own.includes(String(odradek));
+}
+
+function appendsNothing(scene: Scene): boolean {
+  return requested(scene, 'resources.configs').some(
+    (it) => isMessage(it) && it['configOperation'] === APPEND && it['value'] === '',
+  );
+}
 
 export const ADMIN_DIFFERENCES: readonly Accepted[] = [
   {
@@ -26,13 +51,8 @@ export const ADMIN_DIFFERENCES: readonly Accepted[] = [
     name: 'describe-empty-topic-name',
     reason: 'Kafka crashes on an empty topic name, and fails the whole request.',
     apis: ['DescribeTopicPartitions'],
-    paths: ['topics.errorCode'],
-    values: [
-      ['UNKNOWN_SERVER_ERROR', 'INVALID_TOPIC_EXCEPTION'],
-      ['UNKNOWN_SERVER_ERROR', 'UNKNOWN_TOPIC_OR_PARTITION'],
-      ['UNKNOWN_SERVER_ERROR', 'TOPIC_AUTHORIZATION_FAILED'],
-      ['UNKNOWN_SERVER_ERROR', 'NONE'],
-    ],
+    paths: ['topics', 'topics.errorCode', 'nextCursor'],
+    values: hasFailedEveryTopic,
     when: (scene) => requested(scene, 'topics.name').includes(''),
   },
   {
@@ -43,5 +63,22 @@ export const ADMIN_DIFFERENCES: readonly Accepted[] = [
     paths: ['results.partitions'],
     values: (scene) => isSurplusCopy(scene, 'odradek'),
     when: (scene) => requested(scene, 'dirs.topics.partitions').length > 1,
+  },
+  {
+    name: 'append-empty-element',
+    reason:
+      'Kafka takes an empty value for an empty element, which makes the list invalid. Odradek appends nothing.',
+    manual: 'APPEND has an empty value',
+    apis: ['IncrementalAlterConfigs'],
+    paths: ['responses.errorCode'],
+    values: [
+      ['INVALID_CONFIG', 'NONE'],
+      ['INVALID_CONFIG', 'UNKNOWN_TOPIC_OR_PARTITION'],
+      ['INVALID_REQUEST', 'NONE'],
+    ],
+    when: (scene) =>
+      /values must not be empty|must be of format/.test(kafkaMessage(scene)) &&
+      appendsNothing(scene),
+    endsSequence: true,
   },
 ];

@@ -28,4 +28,17 @@ export const CLUSTER_DIFFERENCES: readonly Accepted[] = [
     when: (scene) => earlier(scene, 'DeleteTopics').some(({ index }) => index < scene.restartIndex),
     endsSequence: true,
   },
+  {
+    name: 'invalid-request-to-another-node',
+    reason:
+      'A node of Kafka validates a request before it finds that it is not the coordinator. The coordinator of Odradek gives the same error.',
+    apis: ['ConsumerGroupHeartbeat', 'ShareGroupHeartbeat', 'StreamsGroupHeartbeat'],
+    paths: ['errorCode'],
+    values: [
+      ['INVALID_REQUEST', 'NOT_COORDINATOR'],
+      ['UNSUPPORTED_ASSIGNOR', 'NOT_COORDINATOR'],
+      ['STREAMS_INVALID_TOPOLOGY', 'NOT_COORDINATOR'],
+    ],
+    when: ({ exchange }) => exchange.step.isMisrouted === true,
+  },
 ];

@@ -1,8 +1,15 @@
 /** The accepted differences between `--kafka-version 3.9` and Apache Kafka 3.9.2 in the calls of an admin client. */
-import { valuesAt } from '../step.ts';
-import { type Accepted, isOlderRelease, parent, requested } from './entry.ts';
+import { isDeepStrictEqual } from 'node:util';
+import { ConfigSource } from '../../../../src/protocol/config/config-source.ts';
+import { ConfigResourceType } from '../../../../src/protocol/config/resource-type.ts';
+import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
+import { isMessage, valuesAt } from '../step.ts';
+import { type Accepted, isOlderRelease, kafkaMessage, parent, requested } from './entry.ts';
 
-const GROUP_RESOURCE = 32;
+const { GROUP, CLIENT_METRICS } = ConfigResourceType;
+const [INT_TYPE, LIST_TYPE] = [3, 7];
+const REMOVED_BROKER_CONFIG =
+  /^log\.message\.(downconversion\.enable|format\.version|timestamp\.difference\.max\.ms)$/;
 const TWO_PHASE_COMMIT = 15;
 
 export const OLDER_RELEASE_DIFFERENCES: readonly Accepted[] = [
@@ -22,8 +29,8 @@ export const OLDER_RELEASE_DIFFERENCES: readonly Accepted[] = [
     when: (scene) =>
       isOlderRelease(scene) &&
       (scene.exchange.step.api === 'DescribeConfigs'
-        ? requested(scene, 'resources.resourceType').includes(GROUP_RESOURCE)
-        : parent(scene).kafka['resourceType'] === GROUP_RESOURCE),
+        ? requested(scene, 'resources.resourceType').includes(GROUP)
+        : parent(scene).kafka['resourceType'] === GROUP),
     endsSequence: true,
   },
   {
@@ -79,5 +86,58 @@ export const OLDER_RELEASE_DIFFERENCES: readonly Accepted[] = [
     paths: ['supportedFeatures.minVersion'],
     values: [[1, 7]],
     when: (scene) => isOlderRelease(scene) && parent(scene).kafka['name'] === 'metadata.version',
+  },
+  {
+    name: '3.9-removed-broker-synonyms',
+    reason:
+      'Odradek ignores the broker configs that Kafka 4.0 has removed, so they are no synonyms of a topic config.',
+    manual: 'are ignored with a warning, and are no synonyms',
+    apis: ['DescribeConfigs'],
+    paths: ['results.configs.synonyms'],
+    values: ({ difference: { kafka, odradek } }) =>
+      Array.isArray(kafka) &&
+      isDeepStrictEqual(
+        kafka.filter(({ name }) => !REMOVED_BROKER_CONFIG.test(name)),
+        odradek,
+      ),
+    when: isOlderRelease,
+  },
+  {
+    name: '3.9-default-flag',
+    reason: 'Kafka 3.9 has lost the code that sets this flag, which only version 0 has.',
+    manual: 'DescribeConfigs 0 sets `is_default`',
+    apis: ['DescribeConfigs'],
+    paths: ['results.configs.isDefault'],
+    values: [[false, true]],
+    when: isOlderRelease,
+  },
+  {
+    name: '3.9-subscription-defaults',
+    reason:
+      'Kafka 4 has added the defaults and types to the description of a client-metrics subscription.',
+    manual: 'A client-metrics subscription is described with its defaults',
+    apis: ['DescribeConfigs'],
+    paths: ['results.configs', 'results.configs.configType'],
+    values: ({ difference: { kafka, odradek } }) =>
+      (kafka === 0 && (odradek === INT_TYPE || odradek === LIST_TYPE)) ||
+      (kafka === undefined &&
+        isMessage(odradek) &&
+        odradek['configSource'] === ConfigSource.DEFAULT_CONFIG),
+    when: (scene) =>
+      isOlderRelease(scene) &&
+      scene.difference.parents[1]!.kafka['resourceType'] === CLIENT_METRICS,
+  },
+  {
+    name: '3.9-message-format',
+    reason: 'The config has no effect on either broker, so Odradek has no table of its values.',
+    manual: 'Any value of `message.format.version` is accepted',
+    apis: ['CreateTopics', 'AlterConfigs', 'IncrementalAlterConfigs'],
+    paths: ['topics.errorCode', 'responses.errorCode'],
+    values: ({ difference: { kafka, odradek } }) =>
+      kafka === 'INVALID_CONFIG' && String(odradek) in ErrorCode,
+    when: (scene) =>
+      isOlderRelease(scene) &&
+      kafkaMessage(scene).includes('for configuration message.format.version:'),
+    endsSequence: true,
   },
 ];
