@@ -17,6 +17,13 @@ export type RpkCommand = {
 };
 
 const CONFIG_OPTION = { '--config <key=value>': 'set a topic config; may be repeated' };
+/** Scripts of earlier releases could give any of these to the two commands that describe the cluster. */
+const IGNORED_FOR_CLUSTER: Words =
+  `-H -c -e -f -g -k -n -o -p -r -w -z --acks --compression --delete
+  --exit-when-healthy --format --group --header --if-not-exists --key --meta-only --num --offset --partition
+  --partitions --pretty-print --read-committed --regex --replicas --set --topic-config --watch`.split(
+    /\s+/,
+  );
 const BOOLEAN = /^(?:1|0|t|f|true|false)$/i;
 const TRUE = /^[1t]/i;
 const ALIASES: ReadonlyMap<string, string> = new Map([
@@ -32,9 +39,9 @@ export const RPK_COMMANDS: ReadonlyMap<string, RpkCommand> = new Map(
         '-e, --exit-when-healthy': 'wait until the cluster is healthy',
         '-w, --watch': 'has no effect',
       },
-      passed: ['--format'],
+      passed: IGNORED_FOR_CLUSTER,
     },
-    'cluster info': { options: {}, passed: ['-c', '--format'] },
+    'cluster info': { options: {}, passed: IGNORED_FOR_CLUSTER },
     'cluster config set': { options: { '--no-confirm': 'has no effect' }, passed: ['--'] },
     'topic create': {
       own: ['topics', 'create'],

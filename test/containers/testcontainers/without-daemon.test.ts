@@ -185,6 +185,8 @@ describe('exec', () => {
   it.each([
     'cluster health --format text',
     'cluster info --format text',
+    'cluster info --watch',
+    'cluster health -r',
     'topic produce t -e hex < /dev/null',
     'topic consume t -n 0 -e hex',
   ])('rpk %s is passed on', async (words) => {
