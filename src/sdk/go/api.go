@@ -17,6 +17,9 @@ const responseTimeout = 3 * time.Minute
 // list is a response with several items.
 type list[Item any] struct{ Items []Item }
 
+// waitError is the error of a wait that has timed out. Its message has the possible causes.
+type waitError struct{ error }
+
 // call sends a request to the testing API. It encodes body as JSON, and decodes the response into result. Both may be
 // nil. If result is an io.Writer, it receives the response as it is.
 func (s *Server) call(method, path string, query url.Values, body, result any) error {
@@ -47,7 +50,7 @@ func (s *Server) send(method, address string, body, result any) error {
 	}
 	defer response.Body.Close()
 	if response.StatusCode == http.StatusRequestTimeout {
-		s.hasTimedOut.Store(true)
+		return waitError{errorOf(response)}
 	}
 	if response.StatusCode >= http.StatusMultipleChoices {
 		return errorOf(response)

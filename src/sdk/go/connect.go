@@ -44,6 +44,6 @@ func (c Connector) Delete() {
 func (c Connector) must(method, suffix string, body any) {
 	c.kafka.t.Helper()
 	if err := c.kafka.send(method, c.kafka.ConnectURL+"/"+c.path+suffix, body, nil); err != nil {
-		c.kafka.t.Fatalf("odradektest: %v", err)
+		c.kafka.fail(err)
 	}
 }

@@ -145,7 +145,7 @@ func (k *Kafka) Requests(api string) []Request {
 	return response.Items
 }
 
-// ClearRequests empties the list of requests.
+// ClearRequests empties the list of requests, and forgets the possible causes of earlier failures.
 func (k *Kafka) ClearRequests() {
 	k.t.Helper()
 	k.must(http.MethodDelete, "requests", nil, nil, nil)

@@ -17,7 +17,7 @@
 package odradektest
 
 import (
-	"net/http"
+	"errors"
 	"net/url"
 	"strconv"
 	"testing"
@@ -28,6 +28,7 @@ import (
 type Kafka struct {
 	*Server
 	t       testing.TB
+	state   *testState
 	timeout time.Duration
 	// schema overrides the default use of the schema registry. It is "true", "false" or empty.
 	schema string
@@ -50,17 +51,10 @@ func Start(t testing.TB, options ...Option) *Kafka {
 }
 
 // For returns a view of the server that reports errors to t. Use it in a subtest, or to share a server between
-// tests. If t fails, the recent client requests are logged.
+// tests. If t fails, the recent client requests are logged, unless a subtest has logged them.
 func (s *Server) For(t testing.TB) *Kafka {
 	t.Helper()
-	t.Cleanup(func() {
-		t.Helper()
-		if t.Failed() {
-			// A wait that has timed out has logged its possible causes.
-			t.Log("odradektest: " + s.report(s.hasTimedOut.Swap(false)))
-		}
-	})
-	return &Kafka{Server: s, t: t, timeout: s.timeout}
+	return &Kafka{Server: s, t: t, state: s.watch(t), timeout: s.timeout}
 }
 
 // Within returns a view whose methods wait for timeout, at most one minute.
@@ -72,32 +66,20 @@ func (k *Kafka) Within(timeout time.Duration) *Kafka {
 	return &view
 }
 
-// Report returns the recent client requests, the pending ones, the possible causes, and the end of the broker's log.
-func (s *Server) Report() string {
-	return s.report(false)
-}
-
-func (s *Server) report(newCausesOnly bool) string {
-	query := url.Values{}
-	if newCausesOnly {
-		query.Set("newCausesOnly", "true")
-	}
-	var response struct{ Report string }
-	if err := s.call(http.MethodGet, "report", query, nil, &response); err != nil {
-		response.Report = "The report is not available: " + err.Error()
-	}
-	if log := s.backend.log(); log != "" {
-		return response.Report + "\nThe broker's log ends with:\n" + log
-	}
-	return response.Report
-}
-
 // must calls the testing API, and fails the test on an error.
 func (k *Kafka) must(method, path string, query url.Values, body, response any) {
 	k.t.Helper()
 	if err := k.call(method, path, query, body, response); err != nil {
-		k.t.Fatalf("odradektest: %v", err)
+		k.fail(err)
 	}
+}
+
+// fail ends the test with the error of a call to the broker.
+func (k *Kafka) fail(err error) {
+	k.t.Helper()
+	k.state.hasFailedCall.Store(true)
+	k.state.hasTimedOut.Store(errors.As(err, new(waitError)))
+	k.t.Fatalf("odradektest: %v", err)
 }
 
 // waiting returns the query of a route that waits.

@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
 )
 
@@ -46,8 +45,8 @@ type Server struct {
 	timeout time.Duration
 	client  *http.Client
 	backend backend
-	// hasTimedOut is set from a failed wait until the report of its test.
-	hasTimedOut atomic.Bool
+	// tests has a *testState for the name of each running test that has called For.
+	tests sync.Map
 }
 
 // backend is a broker in a host, or in a process of its own.

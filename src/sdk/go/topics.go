@@ -64,7 +64,7 @@ type SchemaReference struct {
 func (k *Kafka) CreateTopic(topic Topic) {
 	k.t.Helper()
 	if err := k.createTopic(topic, k.waiting()); err != nil {
-		k.t.Fatalf("odradektest: %v", err)
+		k.fail(err)
 	}
 }
 

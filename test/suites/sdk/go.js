@@ -61,6 +61,19 @@ export const goCases = {
     assert.match(output, /Recent client requests.*Produce v\d+ from kgo: orders\(0\), 1 record/s);
   },
 
+  async 'each failed test logs one report and its cause once, and its parents do not repeat them'(
+    workspace,
+  ) {
+    for (const [name, count] of Object.entries({
+      TestFailsInSubtest: 1,
+      TestFailsAtEachLevel: 3,
+    })) {
+      const output = await runFailing(workspace, name);
+      assert.equal(output.match(/Recent client requests/g)?.length, count, output);
+      assert.equal(output.match(/topic lost, which does not exist/g)?.length, count, output);
+    }
+  },
+
   async 'the broker ends when the test process is killed'(workspace) {
     assert.match(await runFailing(workspace, 'TestFailsKilled'), /signal: killed/);
   },

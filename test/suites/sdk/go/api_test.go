@@ -197,6 +197,39 @@ func TestFailsWaiting(t *testing.T) {
 	kafka.Within(time.Second).AwaitRecords("orders", 2)
 }
 
+// startWithCause starts a broker on which a client has requested the missing topic "lost".
+func startWithCause(t *testing.T) *odradektest.Kafka {
+	kafka := odradektest.Start(t, patient)
+	fmt.Println("admin", kafka.AdminURL)
+	request := kmsg.NewPtrMetadataRequest()
+	request.Topics = []kmsg.MetadataRequestTopic{{Topic: kmsg.StringPtr("lost")}}
+	if _, err := request.RequestWith(t.Context(), connect(t, kafka)); err != nil {
+		t.Fatal(err)
+	}
+	return kafka
+}
+
+func TestFailsInSubtest(t *testing.T) {
+	shared := startWithCause(t)
+	t.Run("waits", func(t *testing.T) {
+		shared.For(t).Produce("bills")
+		shared.For(t).Within(time.Second).AwaitRecords("bills", 1)
+	})
+}
+
+func TestFailsAtEachLevel(t *testing.T) {
+	shared := startWithCause(t)
+	t.Run("group", func(t *testing.T) {
+		shared.For(t)
+		t.Run("waits", func(t *testing.T) { shared.For(t).Within(time.Second).AwaitRecords("bills", 1) })
+	})
+	t.Run("asserts", func(t *testing.T) {
+		shared.For(t)
+		t.Fail()
+	})
+	shared.Within(time.Second).AwaitRecords("bills", 1)
+}
+
 func TestFailsKilled(t *testing.T) {
 	fmt.Println("admin", odradektest.Start(t).AdminURL)
 	self, _ := os.FindProcess(os.Getpid())
