@@ -52,6 +52,21 @@ export const javaCases = {
     assert.match(output, /Produce v\d+ from shop: orders/);
   },
 
+  async "the report omits the causes that a wait's exception has, also if it is wrapped"(
+    workspace,
+  ) {
+    const { mvn } = await project(workspace);
+    const output = await mvn(['surefire:test', '-Dtest=FailsWithCause'], 1);
+    assert.match(output, /WaitException: .+\nPossible causes:\n.+topic lost, which does not exist/);
+    const reports = output.matchAll(
+      /when (\w+)\(\) failed:.+?No pending requests\.(\nPossible causes)?/gs,
+    );
+    assert.deepEqual(
+      Object.fromEntries([...reports].map(([, test, causes]) => [test, causes !== undefined])),
+      { waits: false, wraps: false, collects: false, catches: true, clears: false },
+    );
+  },
+
   async 'JVMs unpack at once, repair the cache, and take their brokers with them when they are killed'(
     workspace,
   ) {

@@ -1,6 +1,9 @@
 package odradek.junit;
 
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
@@ -69,7 +72,7 @@ final class OdradekExtension implements ParameterResolver, BeforeEachCallback, A
         if (current != null && !(failure instanceof TestAbortedException)) {
             TestBroker broker = current.broker();
             // The exception of a wait has its own possible causes.
-            String report = broker.report(failure instanceof WaitException);
+            String report = broker.report(includesWait(failure, new HashSet<>()));
             System.err.println(broker + " when " + context.getDisplayName() + " failed:\n" + report);
         }
         throw failure;
@@ -78,6 +81,16 @@ final class OdradekExtension implements ParameterResolver, BeforeEachCallback, A
     @Override
     public void handleBeforeEachMethodExecutionException(ExtensionContext context, Throwable failure) throws Throwable {
         handleTestExecutionException(context, failure);
+    }
+
+    /** Returns whether the stack trace of a failure shows a failed wait. Causes can form a cycle. */
+    private static boolean includesWait(Throwable failure, Set<Throwable> seen) {
+        if (failure == null || !seen.add(failure)) {
+            return false;
+        }
+        return failure instanceof WaitException
+            || includesWait(failure.getCause(), seen)
+            || Stream.of(failure.getSuppressed()).anyMatch(suppressed -> includesWait(suppressed, seen));
     }
 
     /** Returns the broker of the innermost annotated class, and starts it on first use. */

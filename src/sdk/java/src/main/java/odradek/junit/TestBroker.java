@@ -164,7 +164,7 @@ public final class TestBroker implements AutoCloseable {
         return Json.list(api.call("GET", Api.query("requests", "api", apiName), null), "items", SentRequest.class);
     }
 
-    /** Forgets the client requests so far. */
+    /** Forgets the client requests so far, and the possible causes of earlier failures. */
     public void clearRequests() {
         api.call("DELETE", "requests", null);
     }
@@ -218,7 +218,7 @@ public final class TestBroker implements AutoCloseable {
         api.call("POST", "heal", null);
     }
 
-    /** Describes the recent and the pending requests, the possible causes, and the broker's warnings. It never throws. */
+    /** Describes recent and pending requests, the possible causes, and the broker's warnings. It never throws. */
     public String report() {
         return report(false);
     }
