@@ -97,6 +97,15 @@ export const pythonCases = {
     assert.doesNotMatch(output, /_api\.py/);
   },
 
+  async 'an exception that wraps or hides a failed wait has its cause once'(workspace) {
+    const run = await python(workspace);
+    const options = { cwd: workspace.copy(...FOLDERS), exitCode: 1 };
+    const output = await run('pytest', ['-rN', 'failing.py::test_wraps'], options);
+    const failures = output.split(/^_+ test_wraps.+$/m).slice(1);
+    const counts = failures.map((it) => it.match(/Did you mean orders\?/g)?.length);
+    assert.deepEqual(counts, [1, 1, 1], output);
+  },
+
   async 'the broker stops when pytest is killed'(workspace) {
     const run = await python(workspace);
     const cwd = workspace.copy(...FOLDERS);

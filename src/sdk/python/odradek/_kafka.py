@@ -258,6 +258,10 @@ class Kafka:
         found = self._api.call("GET", "requests", api=api, topic=topic, group=group, clientId=client_id)
         return [parse_request(item) for item in found["items"]]
 
+    def clear_requests(self) -> None:
+        """Forgets the client requests so far, and the possible causes of earlier failures."""
+        self._api.call("DELETE", "requests")
+
     def audit(self, *accept: str) -> AuditReport:
         """Returns where clients have lost records so far, or risk losing them. Call it when they have finished.
 

@@ -43,6 +43,15 @@ def pytest_runtest_makereport(
         return
     # `funcargs` has the brokers of the user's own fixtures, but is incomplete if a fixture has failed.
     values = [item.stash.get(_BROKER, None), *(getattr(item, "funcargs", None) or {}).values()]
-    is_wait = call.excinfo is not None and call.excinfo.errisinstance(WaitError)
+    is_wait = call.excinfo is not None and _includes_wait(call.excinfo.value, set())
     for broker in dict.fromkeys(value for value in values if isinstance(value, Kafka)):
         report.sections.append((f"Kafka broker {broker.bootstrap_servers}", broker.report(new_causes_only=is_wait)))
+
+
+def _includes_wait(error: BaseException | None, seen: set[int]) -> bool:
+    """Returns whether pytest prints a failed wait as part of this error. Causes can form a cycle."""
+    if error is None or id(error) in seen:
+        return False
+    seen.add(id(error))
+    earlier = error.__cause__ if error.__suppress_context__ else error.__context__
+    return isinstance(error, WaitError) or _includes_wait(earlier, seen)

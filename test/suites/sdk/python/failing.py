@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 from confluent_kafka import Consumer, Producer
+from odradek import WaitError
 
 
 @pytest.fixture
@@ -28,11 +29,27 @@ def test_fails_in_setup(broken):
     pass
 
 
-def test_waits(kafka, sent):
+@pytest.fixture
+def misspelled(kafka, sent):
     consumer = Consumer({"bootstrap.servers": kafka.bootstrap_servers, "group.id": "billing"})
     consumer.subscribe(["order"])
     assert consumer.poll(60).error()
+    yield
+    consumer.close()
+
+
+def test_waits(kafka, misspelled):
     kafka.records("bills", count=1, timeout=0.1)
+
+
+@pytest.mark.parametrize("link", ["cause", "context", "hidden"])
+def test_wraps(kafka, misspelled, link):
+    try:
+        kafka.records("bills", count=1, timeout=0.1)
+    except WaitError as error:
+        if link == "context":
+            pytest.fail("no bill")
+        raise AssertionError("no bill") from (error if link == "cause" else None)
 
 
 def test_killed(kafka):

@@ -70,6 +70,17 @@ def test_schemas_encode_in_the_wire_format(shared):
     assert shared.records("avro", schema=False)[0].value == stored
 
 
+@pytest.mark.kafka(timeout=60)
+def test_clearing_the_requests_also_clears_the_possible_causes(kafka):
+    producer = Producer({"bootstrap.servers": kafka.bootstrap_servers, "allow.auto.create.topics": False})
+    producer.list_topics("lost", timeout=60)
+    producer.close()
+    assert "topic lost, which does not exist" in kafka.report()
+    kafka.clear_requests()
+    assert kafka.requests() == []
+    assert "lost" not in kafka.report()
+
+
 def test_a_group_whose_name_needs_escaping_is_awaited_and_reset(shared):
     shared.produce("jobs", "one")
     group = shared.group("a/b c?é")
