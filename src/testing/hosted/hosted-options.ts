@@ -71,7 +71,7 @@ function userArguments(users: Readonly<Record<string, string>>): string[] {
   if (Object.keys(users).length === 0) throw new TypeError('users: at least one user is required');
   return Object.entries(users).map(([name, password]) => {
     // Neither the argument nor HTTP Basic authentication can carry such a name.
-    if (/[:=]/.test(name)) throw new TypeError(`users: the name ${name} must not contain a colon`);
+    if (name.includes(':')) throw new TypeError(`users: the name ${name} must not contain a colon`);
     if (typeof password !== 'string')
       throw new TypeError(`users: the password of ${name} must be a string`);
     return `--user=${name}:${password}`;

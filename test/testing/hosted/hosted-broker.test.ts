@@ -143,6 +143,11 @@ it("a hosted broker's connectors start after its initial records, and their help
   await expect(source.delete()).rejects.toMatchObject({ code: 'STOPPED' });
 });
 
+it('accepts a user name with an equals sign', async () => {
+  const kafka = await start({ users: { 'CN=alice': 'secret' }, topics: ['orders'] });
+  expect(await kafka.records('orders')).toEqual([]);
+});
+
 it('startHostedBroker names an invalid option, and a missing setup', async () => {
   await expect(start({ record: true } as object)).rejects.toThrow('has no option record');
   for (const [options, message] of [
