@@ -14,7 +14,7 @@ export function nearestWord(
   let leastChanges = Math.min(Math.floor(word.length / 3), mostChanges) + 1;
   for (const candidate of words) {
     if (Math.abs(candidate.length - word.length) >= leastChanges) continue;
-    const changes = editDistance(wanted, candidate.toLowerCase());
+    const changes = editDistance(wanted, candidate.toLowerCase(), leastChanges);
     if (changes >= leastChanges) continue;
     nearest = candidate;
     leastChanges = changes;
@@ -33,7 +33,7 @@ export function likelyName(
 ): string | null {
   const stem = stemOf(name);
   const others = [...names].filter(
-    (it) => Math.abs(it.length - name.length) <= mostChanges && stemOf(it) !== stem,
+    (it) => nearestWord(name, [it], mostChanges) !== null && stemOf(it) !== stem,
   );
   return nearestWord(name, others, mostChanges);
 }
@@ -42,18 +42,28 @@ function stemOf(name: string): string {
   return name.replace(/[._-]?\d+|[._-][a-zA-Z](?![a-zA-Z])|(?<=[a-z])[A-Z]$|^[a-zA-Z][._-]/g, '');
 }
 
-/** Returns the edit distance: the number of insertions, removals, replacements and swaps of adjacent characters. */
-function editDistance(a: string, b: string): number {
+/**
+ * Returns the edit distance: the number of insertions, removals, replacements and swaps of adjacent characters. It stops
+ * early with `limit` if the distance is at least that, because a test suite may have thousands of long, similar names.
+ */
+function editDistance(first: string, second: string, limit: number): number {
+  let sharedCount = 0;
+  while (sharedCount < first.length && first[sharedCount] === second[sharedCount]) sharedCount++;
+  const [a, b] = [first.slice(sharedCount), second.slice(sharedCount)];
   let earlierRow: number[] = [];
-  let row = Array.from({ length: b.length + 1 }, (_, index) => index);
+  let row: number[] = [];
+  for (let j = 0; j <= b.length; j++) row.push(j);
   for (let i = 1; i <= a.length; i++) {
     const next = [i];
+    let least = i;
     for (let j = 1; j <= b.length; j++) {
       const replaced = row[j - 1]! + (a[i - 1] === b[j - 1] ? 0 : 1);
       const isSwap = i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1];
       const swapped = isSwap ? earlierRow[j - 2]! + 1 : Infinity;
       next.push(Math.min(replaced, swapped, row[j]! + 1, next[j - 1]! + 1));
+      least = Math.min(least, next[j]!);
     }
+    if (least >= limit) return limit;
     earlierRow = row;
     row = next;
   }
