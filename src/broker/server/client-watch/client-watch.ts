@@ -150,7 +150,7 @@ export class ClientWatch {
     finishDeliveries(from, this.emit);
     for (const group of from.memberships) this.presence.onLeave(from, group);
     const { connection } = from.sender;
-    const topics = [...from.writtenTopics];
+    const topics = [...from.writtenTopics.values()];
     if (topics.length > 0)
       this.emit({ kind: 'writerClosed', topics, connection, wallMs: this.broker.wallMs });
     if (from.failingSince === null) return;
@@ -253,7 +253,7 @@ export class ClientWatch {
         const it = this.findPartition(name, topicId, index);
         if (it?.log == null || it.leaderId !== this.broker.nodeId || from.written.has(it)) continue;
         from.written.add(it);
-        from.writtenTopics.add(it.topic);
+        from.writtenTopics.put(it.topic, it.topic);
         offsets ??= [];
         offsets.push({ topic: it.topic, partition: index, offset: it.log.logEndOffset });
       }

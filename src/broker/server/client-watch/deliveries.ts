@@ -21,6 +21,7 @@ export function noteDelivery(
   if (known !== undefined)
     emit({ kind: 'received', ...from.sender, ranges: [{ ...known }], isOngoing: false });
   const range = { topic, partition: partitionIndex, offset, endOffset, wallMs };
+  if (from.received.size >= from.receivedCountMax) forgetDeleted(from);
   from.received.set(partition, range);
   emit({ kind: 'received', ...from.sender, ranges: [{ ...range }], isOngoing: true });
 }
@@ -29,4 +30,10 @@ export function finishDeliveries(from: WatchedConnection, emit: ClientEventListe
   const ranges = [...from.received].flatMap(([it, range]) => (it.isDeleted ? [] : [range]));
   from.received.clear();
   if (ranges.length > 0) emit({ kind: 'received', ...from.sender, ranges, isOngoing: false });
+}
+
+/** A consumer with a pattern subscription may outlive thousands of topics. */
+function forgetDeleted(from: WatchedConnection): void {
+  for (const it of from.received.keys()) if (it.isDeleted) from.received.delete(it);
+  from.receivedCountMax = 2 * from.received.size;
 }

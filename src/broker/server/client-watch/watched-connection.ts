@@ -1,4 +1,5 @@
 /** What `ClientWatch` remembers about one connection. */
+import { RecentItems } from '../../../base/collections/recent-items.ts';
 import { ApiKey } from '../../../protocol/api-keys.ts';
 import { clientKindOf, ownClientIdOf } from '../../../protocol/client-kind.ts';
 import type { JoinGroupRequest } from '../../../protocol/generated/join-group.ts';
@@ -9,7 +10,7 @@ import {
   libraryNamed,
 } from '../../../protocol/libraries/known-clients.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
-import type { PartitionOffset, Sender } from '../../core/hints/client-events.ts';
+import { ENTRIES_MAX, type PartitionOffset, type Sender } from '../../core/hints/client-events.ts';
 import type { Partition } from '../../replication/partition.ts';
 
 export class WatchedConnection {
@@ -35,12 +36,14 @@ export class WatchedConnection {
   /** By API key, the broker's count of errors and the time when a success was last reported. */
   readonly successes: ({ errorCount: number; atMs: number } | undefined)[] = [];
   readonly written: WeakSet<Partition> = new WeakSet();
-  readonly writtenTopics: Set<string> = new Set();
+  readonly writtenTopics: RecentItems<string> = new RecentItems(ENTRIES_MAX);
   /** The lowest offset that the connection has fetched from each partition. */
   readonly fetched: WeakMap<Partition, number> = new WeakMap();
   /** The offsets that the connection is receiving from each partition. */
   readonly received: Map<Partition, PartitionOffset & { endOffset: number; wallMs: number }> =
     new Map();
+  /** The size of `received` at which its deleted partitions are removed. */
+  receivedCountMax: number = 0;
   /** The groups in which the connection belongs to a member. */
   readonly memberships: Set<string> = new Set();
   /** The share group for which the connection has last acquired records. */
