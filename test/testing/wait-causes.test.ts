@@ -1,6 +1,11 @@
 /** The error of a wait that has timed out ends with the possible causes, in this process and over HTTP. */
+import { once } from 'node:events';
 import { createRequire } from 'node:module';
+import { type AddressInfo, createServer } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
+import { Client } from '../../src/client/client.ts';
+import { remoteGroupInspector } from '../../src/testing/api/remote-inspection.ts';
+import { TestingClient } from '../../src/testing/api/testing-client.ts';
 import { reportOptionsFor } from '../../src/testing/faults/report-options.ts';
 import { startTestBroker, startTestCluster, WaitError } from '../../src/testing/index.ts';
 import { openShared, startSharedBroker } from '../../src/testing/library/shared-broker.ts';
@@ -46,6 +51,7 @@ it('names no cause from before a restore', async () => {
   await using kafka = await startTestBroker();
   const empty = await kafka.snapshot();
   await loseRace(kafka.bootstrapServers, 'a');
+  expect(await blamedBy(kafka.records('bills', ONE))).toEqual(['a']);
   await kafka.restore(empty);
   expect(await blamedBy(kafka.records('bills', ONE))).toEqual([]);
 });
@@ -131,4 +137,14 @@ it('names the causes over HTTP, until the request log is cleared', async () => {
   expect([ofGroup, causesIn(ofGroup)]).toEqual([expect.stringContaining('Why: loyalty'), causes]);
   await fetch(`${broker.adminUrl}/testing/requests`, { method: 'DELETE' });
   expect(causesIn(await errorAt('records/bills?count=1'))).toEqual([]);
+});
+
+it('does not wait for the causes of a broker that has stopped responding', async () => {
+  const paused = createServer((socket) => socket.resume()).listen(0, '127.0.0.1');
+  await once(paused, 'listening');
+  const address = `127.0.0.1:${(paused.address() as AddressInfo).port}`;
+  const client = new Client({ bootstrapServers: address });
+  onTestFinished(() => client.close().finally(() => paused.close()));
+  const inspector = remoteGroupInspector(new TestingClient(`http://${address}`), client, '');
+  expect(await inspector.causes({})).toEqual([]);
 });

@@ -1,4 +1,6 @@
 /** Reads the audit and the groups of a broker in another process. */
+import type { Client } from '../../client/client.ts';
+import { waitAtMost } from '../../platform/timers.ts';
 import { acceptedOf } from '../audit/audit-options.ts';
 import type { GroupInspector } from '../groups/group-inspector.ts';
 import type { AuditOptions, AuditReport } from '../verdict/findings/report-types.ts';
@@ -17,13 +19,19 @@ export async function fetchAudit(api: TestingClient, options: AuditOptions): Pro
 }
 
 /** `name` is the part that all topics and groups of one test have in their names. */
-export function remoteGroupInspector(api: TestingClient, name: string): GroupInspector {
+export function remoteGroupInspector(
+  api: TestingClient,
+  client: Client,
+  name: string,
+): GroupInspector {
   return {
     why: async (group) => {
       const signal = AbortSignal.timeout(EXPLANATION_TIMEOUT_MS);
       return (await api.call('GET /inspect/why', { query: { name: group }, signal })).explanations;
     },
     causes: async (query) => {
+      // Only a broker that still responds gets the longer timeout.
+      if (!(await waitAtMost(client.fetchNodeIds(), EXPLANATION_TIMEOUT_MS))) return [];
       const signal = AbortSignal.timeout(CAUSES_TIMEOUT_MS);
       return (await api.call('POST /testing/causes', { body: { ...query, name }, signal })).hints;
     },

@@ -200,7 +200,7 @@ export async function openShared(
     await close();
     throw error;
   }
-  const insight = remoteGroupInspector(api, ending);
+  const insight = remoteGroupInspector(api, client, ending);
   return {
     ...topicAccess(context, timeoutMs, insight),
     bootstrapServers,
