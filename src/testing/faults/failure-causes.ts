@@ -84,6 +84,7 @@ export class FailureCauses {
       includesAudit: false,
       isWait,
       agoMsMax: nowMs() - this.clearedAtMs,
-    }).filter(({ topic = '', group = '' }) => topic.includes(name) || group.includes(name));
+      name,
+    });
   }
 }

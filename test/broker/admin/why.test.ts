@@ -38,7 +38,7 @@ it('/inspect/why explains each client and topic, with reasons for those that are
   const [first] = explanations;
   expect(first).toMatchObject({ kind: 'client', reasons: [{ cause: 'noTopic' }] });
   expect(first!.sentence).toMatch(
-    /^\S+ requests topic invoices, which does not exist: create the topic$/,
+    /^client \S+ requests topic invoices, which does not exist: create the topic$/,
   );
   expect(await tell('invoices')).toMatch(
     /^[^\n]* requests topic invoices, which does not exist[^\n]*\n$/,

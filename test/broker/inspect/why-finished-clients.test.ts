@@ -136,7 +136,9 @@ it('lists a consumer that retried a record while it may be restarting, and no lo
   sim.runFor(3000);
   expect(findings(sim)).toEqual([]);
   expect(findings(sim, failureFindings)).toEqual(['reader stuckRecord']);
-  expect(why(sim, 'reader').sentence).toMatch(/^reader was stuck at offset 0 of orders-0/);
+  expect(why(sim, 'reader').sentence).toMatch(
+    /^client reader was stuck at offset 0 of orders-0: it has /,
+  );
   const causes = (): string[] => {
     const clock = { nowMs: () => sim.clock.nowMs, wallMs: () => sim.clock.wallMs };
     const facts = { nodes: [...localFacts(sim.broker, clock)], missing: [] };

@@ -99,7 +99,7 @@ it('quotes names from users without interpreting them', () => {
   findCoordinator(sim, name);
   new NamedClient(sim, name).heartbeat(name, 0, ['orders']);
   expect(why(sim, name).sentence).toBe(
-    `"${name}" requests topic orders, which does not exist: create the topic`,
+    `group "${name}" requests topic orders, which does not exist: create the topic`,
   );
 });
 

@@ -70,7 +70,7 @@ it('explains an offset below the log start offset', () => {
   expect(why(sim, 'reader')).toEqual({
     cause: 'offsetOutOfRange',
     sentence:
-      'reader fetched offset 1 of orders-0 just now, but the log starts at 3: ' +
+      'client reader fetched offset 1 of orders-0 just now, but the log starts at 3: ' +
       'auto.offset.reset determines where it resumes; if that is none, reset the offset manually',
   });
   reader.request('Fetch', FETCH_BY_NAME, fetchRequest('orders', 0, 3));
@@ -112,7 +112,7 @@ it('explains a full disk', () => {
   const { cause, sentence } = why(sim, 'writer');
   expect(cause).toBe('logDirectoryFailed');
   expect(sentence).toMatch(
-    /^writer received an error from Produce for orders-0 just now: the log of orders-0 is offline until the broker is restarted: \/data-[ab]: the disk is full/,
+    /^client writer received an error from Produce for orders-0 just now: the log of orders-0 is offline until the broker is restarted: \/data-[ab]: the disk is full/,
   );
 });
 
@@ -128,7 +128,7 @@ it('explains a missing ACL', () => {
   expect(why(sim, 'reader')).toEqual({
     cause: 'denied',
     sentence:
-      'reader, as User:alice, is not authorized to DESCRIBE topic orders: no ACL allows it (requested just now)',
+      'client reader, as User:alice, is not authorized to DESCRIBE topic orders: no ACL allows it (requested just now)',
   });
   expect(explanationsFor(sim, 'orders').map(({ name }) => name)).toEqual(['orders', 'reader']);
 });
@@ -143,7 +143,7 @@ it('explains a client that a quota throttles', () => {
   const { cause, sentence } = why(sim, 'writer');
   expect(cause).toBe('quota');
   expect(sentence).toMatch(
-    /^writer is throttled for another \d+ s: it exceeds its quota, producer_byte_rate=1000$/,
+    /^client writer is throttled for another \d+ s: it exceeds its quota, producer_byte_rate=1000$/,
   );
 });
 
@@ -154,7 +154,7 @@ it('explains a record over the size limit', () => {
   const { cause, sentence } = why(sim, 'writer');
   expect(cause).toBe('recordTooLarge');
   expect(sentence).toMatch(
-    /^writer received an error from Produce for orders-0 just now: a batch in a request of 2,\d+ bytes exceeds the topic's max.message.bytes, 1,000 bytes/,
+    /^client writer received an error from Produce for orders-0 just now: a batch in a request of 2,\d+ bytes exceeds the topic's max.message.bytes, 1,000 bytes/,
   );
 });
 
@@ -174,7 +174,7 @@ it('explains a replica that is not in sync', () => {
   writer.sendAny('Produce', PRODUCE_BY_NAME, produceRequest('t', 0, batchOf(['a'])), 'writer');
   cluster.runFor(1000);
   expect(why(sim, 'writer').sentence).toBe(
-    'writer has waited 1 s for a Produce response: t-0 is waiting for broker 2 to replicate 1 record, ' +
+    'client writer has waited 1 s for a Produce response: t-0 is waiting for broker 2 to replicate 1 record, ' +
       'lagging for 1 s; a follower leaves the ISR after replica.lag.time.max.ms',
   );
   cluster.runUntil(() => isrCount() === 1, 'a smaller set');
@@ -218,6 +218,6 @@ it('explains a deleted topic', () => {
   sim.requestOnce('DeleteTopics', 5, { topicNames: ['orders'], timeoutMs: 1000 });
   expect(why(sim, 'billing')).toEqual({
     cause: 'noTopic',
-    sentence: 'billing requests topic orders, which does not exist: create the topic',
+    sentence: 'group billing requests topic orders, which does not exist: create the topic',
   });
 });

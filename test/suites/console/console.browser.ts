@@ -243,7 +243,7 @@ it('explains why clients are stuck', async () => {
   const reasons = [
     /^archive has had no members .*: the next member resumes at offset \d+ of orders-\d/,
     /^refunds-0 is readable with read_committed up to offset 0: 2 records are blocked by the transaction of refunds-1/,
-    /^import received an error from Produce for payments-0 .* exceeds the topic's max.message.bytes/,
+    /^client import received an error from Produce for payments-0 .* exceeds the topic's max.message.bytes/,
   ];
   for (const reason of reasons) await page.getByText(reason).first().waitFor();
   await ui.review('why');

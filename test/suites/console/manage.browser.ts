@@ -169,7 +169,7 @@ it("omits the console's own rejected requests from the Why? page", async () => {
   await using _producer = { [Symbol.asyncDispose]: () => producer.disconnect() };
   await producer.send({ topic: 'small', messages: [{ value: 'x'.repeat(500) }] }).catch(() => {});
   await ui.open('why');
-  await ui.page.getByText(/^application received an error from Produce/).waitFor();
+  await ui.page.getByText(/^client application received an error from Produce/).waitFor();
   expect(await ui.page.locator('main').textContent()).not.toContain('odradek-console');
 });
 

@@ -4,7 +4,7 @@ import { ErrorCode, errorName } from '../../../protocol/error-codes.ts';
 import { errorMessageOf } from '../../../protocol/error-messages.ts';
 import { termsOf } from '../../../protocol/libraries/known-clients.ts';
 import { didYouMean, type Finding, missingTopicFinding } from '../why/finding.ts';
-import { formatName, formatPartition, numberText } from '../why/formatting.ts';
+import { clientText, formatName, formatPartition, numberText } from '../why/formatting.ts';
 import { type ErrorEvent, KAFKA_INITIAL_DELAY_MS, type LateMemberEvent } from './client-events.ts';
 import { isDenial } from './last-errors.ts';
 import type { LenientCall } from './lenient-calls.ts';
@@ -112,8 +112,4 @@ export function uncommittedFinding({ group, record, leftAtMs }: UncommittedRecor
     `group ${formatName(group)} received offset ${offset} of ${formatPartition(topic, partition)}, ` +
     (leftAtMs !== null ? 'and left without a commit' : 'and has not committed it');
   return { cause: 'leftUncommitted', sentence, topic, group, record };
-}
-
-export function clientText(clientId: string): string {
-  return clientId === '' ? 'a client without id' : `client ${formatName(clientId)}`;
 }

@@ -13,12 +13,11 @@ import {
   renderFinding,
 } from '../why/finding.ts';
 import { failureFindings, withoutTeardown } from '../why/findings.ts';
-import { formatName, numberText } from '../why/formatting.ts';
+import { clientText, formatName, numberText } from '../why/formatting.ts';
 import type { ClusterFacts } from '../why/node-facts.ts';
 import { explainAll } from '../why/subjects.ts';
 import { type ErrorEvent, keyOf } from './client-events.ts';
 import {
-  clientText,
   errorFinding,
   lateMemberFinding,
   lenientCallFinding,
@@ -111,11 +110,13 @@ export type Evidence = {
   readonly isWait?: boolean;
   /** The age beyond which an event belongs to an earlier test. */
   readonly agoMsMax?: number;
+  /** On a shared broker, the text that the names of one test's topics and groups contain. */
+  readonly name?: string;
 };
 
 /** Returns the possible causes, with the likeliest first. Of equally likely ones, the latest comes first. */
 export function possibleCauses(evidence: Evidence): PossibleCause[] {
-  const { hints, isWait = false } = evidence;
+  const { hints, isWait = false, name = '' } = evidence;
   const facts = evidence.isOfOtherCluster ? null : evidence.facts;
   const existing = facts && new Set(facts.nodes.flatMap((it) => it.topics.map(({ name }) => name)));
   const isMissing = (topic: string): boolean => existing?.has(topic) === false;
@@ -124,7 +125,7 @@ export function possibleCauses(evidence: Evidence): PossibleCause[] {
     ...reasons.flatMap((it) => causeOfReason(it, hints, isMissing) ?? []),
     ...hints.lateMembers.map((it) => causeOf(lateMemberFinding(it), Rank.TIMING)),
     ...hints.errors.map((it) => causeOfError(it, rankOfError(it, hints), reasons, isMissing)),
-    ...hints.skips.map((it) => causeOf(skipFinding(it), rankOfSkip(it))),
+    ...hints.skips.map((it) => causeOf(skipFinding(withOwnGroups(it, name)), rankOfSkip(it))),
     ...hints.uncommitted.flatMap((it) => {
       const finding = uncommittedFinding(it);
       if (it.hasCommitted && it.leftAtMs !== null && !it.isTeardown)
@@ -137,13 +138,13 @@ export function possibleCauses(evidence: Evidence): PossibleCause[] {
     ...hints.misspellings.map((it) =>
       causeOf(misspellingFinding(it, !isMissing(it.topic)), Rank.STUCK, keyOf('noTopic', it.topic)),
     ),
-  ];
-  // A failed test leaves records unread and its observer without any, so the weaker skips are mostly its effects.
-  const isExplained =
-    found.some(({ rank }) => rank <= Rank.UNCOMMITTED && rank !== Rank.UNREAD) ||
-    hints.lenientCalls.some(({ likelyTopic }) => likelyTopic !== null);
+  ].filter(({ topic = '', group = '' }) => topic.includes(name) || group.includes(name));
+  // A typo leaves records unread and its test's observer without any. Errors prove less, because tests provoke them.
+  const hasTypo =
+    found.some(({ cause }) => cause === 'misspelledTopic') ||
+    hints.lenientCalls.some(({ likelyTopic }) => likelyTopic?.includes(name));
   const sorted = found
-    .filter((it) => !(isExplained && it.cause === 'skippedRecords' && it.rank > Rank.UNREAD))
+    .filter((it) => !(hasTypo && it.cause === 'skippedRecords' && it.rank > Rank.UNREAD))
     .reverse()
     .sort((a, b) => a.rank - b.rank);
   // A consumer that ends leaves records behind in all its partitions.
@@ -292,6 +293,12 @@ function rankOfError(error: LastResponse, { uncommitted }: HintFindings): number
       leftAtMs - error.wallMs < SHUTDOWN_MS,
   );
   return hasEndedConsumer ? Rank.ERROR : Rank.EXPECTED_ERROR;
+}
+
+/** On a topic that tests share, the groups that have started together may belong to several of them. */
+function withOwnGroups(skip: Skip, name: string): Skip {
+  const groups = skip.groups.filter((it) => it.includes(name));
+  return groups.length === 0 || skip.topic.includes(name) ? skip : { ...skip, groups };
 }
 
 function rankOfSkip({ hasReceived, isClaimed }: Skip): number {

@@ -19,7 +19,7 @@ const WAIT_MS_MIN = 1000;
 export type UncommittedRecord = {
   readonly group: string;
   readonly record: RecordPlace;
-  /** Whether the group has committed in this topic. Many tests never commit, and some share a group id with others that do. */
+  /** Whether the group has committed in a topic of its subscription. Many tests never commit, and some share a group id with others that do. */
   readonly hasCommitted: boolean;
   readonly receivedAtMs: number;
   /** Null if the group still has a member. librdkafka keeps one alive after its application's thread has ended. */
@@ -41,6 +41,7 @@ export class UncommittedRecords {
   private readonly topicsByGroup: RecentItems<readonly string[] | 'shared'> = new RecentItems(
     ENTRIES_MAX,
   );
+  private readonly subscriptions: RecentItems<readonly string[]> = new RecentItems(ENTRIES_MAX);
 
   constructor(readers: GroupReaders) {
     this.readers = readers;
@@ -63,8 +64,10 @@ export class UncommittedRecords {
   }
 
   onJoin({ group, topics }: JoinEvent): void {
+    if (topics.length === 0) return;
+    this.subscriptions.put(group, topics);
     const first = this.topicsByGroup.find(group);
-    if (first === 'shared' || topics.length === 0) return;
+    if (first === 'shared') return;
     if (first === undefined) this.topicsByGroup.put(group, topics);
     else if (!topics.some((it) => first.includes(it))) this.topicsByGroup.put(group, 'shared');
   }
@@ -115,7 +118,7 @@ export class UncommittedRecords {
   private isTeardown({ group, topic, wallMs }: GroupRange): boolean {
     const writers = this.writersByTopic.find(topic);
     if (this.topicsByGroup.find(group) !== 'shared' || writers?.open.size !== 0) return false;
-    return writers.closedAtMs - wallMs < WAIT_MS_MIN;
+    return writers.closedAtMs >= wallMs && writers.closedAtMs - wallMs < WAIT_MS_MIN;
   }
 
   private leftBehindIn(range: GroupRange): UncommittedRecord[] {
@@ -134,7 +137,9 @@ export class UncommittedRecords {
     // Most consumers never commit the offset of a transaction's marker.
     const markerCount = this.transactionalTopics.find(topic) ? 1 : 0;
     if (offset + markerCount >= endOffset) return [];
-    const hasCommitted = offsets.some((it) => it.topic === topic);
+    const latest = this.subscriptions.find(group);
+    const subscribed = latest?.includes(topic) ? latest : [topic];
+    const hasCommitted = offsets.some((it) => subscribed.includes(it.topic));
     return [
       {
         group,

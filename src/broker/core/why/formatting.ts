@@ -73,3 +73,7 @@ export function formatBrokers(ids: readonly number[]): string {
 export function formatAgo(ms: number): string {
   return ms < JUST_NOW_MS ? 'just now' : `${durationText(ms)} ago`;
 }
+
+export function clientText(clientId: string): string {
+  return clientId === '' ? 'a client without id' : `client ${formatName(clientId)}`;
+}

@@ -2,10 +2,10 @@
 import type { Reason } from './explanation.ts';
 import { fetchedPartitionKey } from './fetch-activity.ts';
 import {
+  clientText,
   durationText,
   formatCount,
   formatList,
-  formatName,
   formatPartition,
 } from './formatting.ts';
 import type { ClientFacts, FetchActivity, TopicPartition, WhyView } from './why-view.ts';
@@ -17,7 +17,7 @@ export function quotaReason({ clientId, throttledMs, quotas }: ClientFacts): Rea
   const which =
     quotas.length === 1 ? `its quota, ${quotas[0]}` : `one of its quotas, ${formatList(quotas)}`;
   const sentence =
-    `${formatName(clientId)} is throttled for another ${durationText(throttledMs)}: ` +
+    `${clientText(clientId)} is throttled for another ${durationText(throttledMs)}: ` +
     `it exceeds ${quotas.length === 0 ? 'a quota' : which}`;
   return { cause: 'quota', sentence };
 }

@@ -5,6 +5,7 @@
 import { type Reason, reasonOfEvent } from './explanation.ts';
 import { fetchedPartitionKey } from './fetch-activity.ts';
 import {
+  clientText,
   durationText,
   formatAgo,
   formatCount,
@@ -67,6 +68,7 @@ export function stuckRecordReasons(
     .map((stuck) => {
       const { topic, partition, clientId, offset, count, spanMs, agoMs, hasLeft } = stuck;
       const client = formatName(clientId);
+      const isSubject = who === client || who === clientText(clientId);
       const otherCount = countByClient.get(clientId)! - 1;
       const others =
         otherCount === 0
@@ -74,7 +76,7 @@ export function stuckRecordReasons(
           : `, or on one in ${formatCount(otherCount, 'other partition')} that it also repeats`;
       const sentence =
         `${who} ${hasLeft ? 'was' : 'is'} stuck at offset ${offset} of ${formatPartition(topic, partition)}: ` +
-        `${client === who ? 'it' : client} has fetched that offset ${numberText(count)} times in ${durationText(spanMs)}, ` +
+        `${isSubject ? 'it' : client} has fetched that offset ${numberText(count)} times in ${durationText(spanMs)}, ` +
         `last ${formatAgo(agoMs)}, so the application probably fails on that record${others}`;
       const record = recordAt(view, { topic, partition, offset });
       return reasonOfEvent({ cause: 'stuckRecord', sentence, ...record, agoMs }, stuck, topic);

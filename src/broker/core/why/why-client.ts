@@ -5,7 +5,7 @@ import { ErrorCode, errorName } from '../../../protocol/error-codes.ts';
 import { errorCodeReason } from './error-code-reasons.ts';
 import { type Explanation, explanation, type Reason, reasonOfEvent } from './explanation.ts';
 import { fetchActivityOf } from './fetch-activity.ts';
-import { durationText, formatAgo, formatCount, formatName } from './formatting.ts';
+import { clientText, durationText, formatAgo, formatCount, formatName } from './formatting.ts';
 import { offlineReason, readReason, replicationReason } from './partition-reasons.ts';
 import { busyReason, quotaReason } from './stalled-consumer-reasons.ts';
 import { retriedRecord, stuckRecordReasons } from './stuck-record-reasons.ts';
@@ -28,7 +28,7 @@ export function clientName({ clientId, host }: ClientFacts): string {
 
 export function whyClient(view: WhyView, client: ClientFacts): Explanation {
   const { fetches, produces, refusals, denials, closings } = client;
-  const who = formatName(clientName(client));
+  const who = `${clientText(client.clientId)}${client.clientId === '' ? ` from ${client.host}` : ''}`;
   const reader = fetchActivityOf([client]);
   const retried = view
     .redeliveredTo(client.clientId)
@@ -37,7 +37,7 @@ export function whyClient(view: WhyView, client: ClientFacts): Explanation {
     retried.every((it) => it.hasLeft) && !BROKER_READER_PATTERN.test(client.clientId);
   const reasons = [
     ...stuckRecordReasons(view, who, retried),
-    ...closings.map((closing) => closedReason(who, client, closing)),
+    ...closings.map((closing) => closedReason(client, closing)),
     ...denials.map((denial) => deniedReason(who, client, denial)),
     ...fetches.flatMap((fetch) => fetchReasons(view, who, fetch)),
     ...produces.flatMap((produce) => produceReasons(view, who, produce)),
@@ -56,7 +56,7 @@ export function whyClient(view: WhyView, client: ClientFacts): Explanation {
     ...refusals.flatMap(({ topic }) => topic ?? []),
     ...denials.map(({ resourceName }) => resourceName),
   ].filter((name) => name !== '');
-  const standing = `${statusText(who, client)}${pastText(view, client)}`;
+  const standing = `${statusText(formatName(clientName(client)), client)}${pastText(view, client)}`;
   return explanation('client', clientName(client), reasons, standing, about);
 }
 
@@ -92,15 +92,10 @@ function statusText(who: string, client: ClientFacts): string {
   );
 }
 
-function closedReason(
-  who: string,
-  { clientId, host }: ClientFacts,
-  closing: ClosedConnectionFacts,
-): Reason {
+function closedReason({ clientId, host }: ClientFacts, closing: ClosedConnectionFacts): Reason {
   const { listener, reason, agoMs, count } = closing;
   const times = count === 1 ? '' : `${formatCount(count, 'time')}, last `;
-  const from = who === host ? '' : ` from ${host}`;
-  const sentence = `${who}${from} was rejected by listener ${listener} ${times}${formatAgo(agoMs)}: ${reason}`;
+  const sentence = `${clientText(clientId)} from ${host} was rejected by listener ${listener} ${times}${formatAgo(agoMs)}: ${reason}`;
   // A failed authentication is the only rejection with a response.
   const response = { clientId, error: errorName(ErrorCode.SASL_AUTHENTICATION_FAILED) };
   return reasonOfEvent(

@@ -235,7 +235,7 @@ function topicReasons(
     ];
   }
   return [...topics].flatMap(
-    (topic) => missingReason(view, formatName(groupId), topic, null) ?? [],
+    (topic) => missingReason(view, `group ${formatName(groupId)}`, topic, null) ?? [],
   );
 }
 
@@ -259,7 +259,7 @@ function stalledConsumerReasons(
       isReadCommitted: asked?.isReadCommitted ?? false,
       agoMs: (asked?.offset ?? null) === null ? null : asked!.agoMs,
     };
-    const reason = readReason(view, formatName(groupId), position);
+    const reason = readReason(view, `group ${formatName(groupId)}`, position);
     if (reason !== null || busy !== null || !isSettled) return reason;
     return pausedReason(view, who, reader, place, offset);
   });

@@ -136,11 +136,70 @@ it('puts an error after which the client has closed at once behind the other cau
   ]);
 });
 
-it("omits the skip of a failed test's observer if another cause explains why it has received nothing", () => {
-  const tests = [started('first', 0), written(0), received('first', 0, 1), started('observer', 1)];
-  expect(causesOf(...tests)).toEqual([expect.stringMatching(/^group observer /)]);
+it.each([
+  ['has received nothing', [received('first', 0, 1), started('late', 1)]],
+  [
+    'has missed only the first record',
+    [left('first', 0), started('late', 1), received('late', 1, 2)],
+  ],
+])('omits the skip of a group that %s after a typo, but not after an error', (_, reading) => {
+  const tests = [started('first', 0), written(0), ...reading];
+  const skip = expect.stringMatching(/^group late .* skipped offset 0, /);
   const denial = refused('salaries', ApiKey.Produce, ErrorCode.TOPIC_AUTHORIZATION_FAILED, 4000);
-  expect(causesOf(...tests, denial)).toEqual([expect.stringContaining('salaries')]);
+  expect(causesOf(...tests, denial)).toEqual([expect.stringContaining('salaries'), skip]);
+  expect(causesOf(...tests, misspelled('refund', 'refunds'))).toEqual([
+    expect.stringContaining('Did you mean refunds?'),
+  ]);
+});
+
+function misspelled(topic: string, meant: string): ClientEvent[] {
+  const offsets = [{ topic: meant, partition: 0, offset: 0 }];
+  return [
+    { kind: 'written', ...from('producer'), offsets, isTransactional: false },
+    { kind: 'autoCreated', ...from('typo'), topics: [topic], apiVersion: 12 },
+    { kind: 'join', ...from('typo'), group: 'typo', topics: [topic] },
+  ];
+}
+
+function causesOfTest(name: string, ...events: (ClientEvent | ClientEvent[])[]): string[] {
+  const hints = new Hints();
+  for (const event of events.flat()) hints.add(event);
+  const evidence = { hints: hints.findings(null), facts: null, includesAudit: false, isWait: true };
+  return possibleCauses({ ...evidence, name }).map(({ sentence }) => sentence);
+}
+
+it("lets no other test on a shared broker hide a test's cause", () => {
+  const reading = ['own', 'other'].flatMap((group) => [
+    started(group, 0),
+    received(group, 0, 1),
+    { kind: 'groupLeft', group, offsets: [], wallMs: 200 } as const,
+  ]);
+  expect(causesOfTest('own', ...reading)).toEqual([expect.stringMatching(/^group own received /)]);
+  const late = [written(0), started('own', 1), received('own', 1, 2), left('own', 2)];
+  expect(causesOfTest('own', ...late, misspelled('refund', 'refunds'))).toEqual([
+    expect.stringMatching(/^group own .* skipped /),
+  ]);
+});
+
+it("does not name another test's group that has started at the same time", () => {
+  const [other, own] = [started('other', 1), started('own', 1)];
+  const events = [written(0), other.slice(0, 3), own];
+  expect(causesOf(...events)).toEqual([expect.stringMatching(/^group other or own /)]);
+  expect(causesOfTest('own', ...events)).toEqual([expect.stringMatching(/^group own \(/)]);
+});
+
+it('blames a group that has committed in another topic of its subscription', () => {
+  const join: ClientEvent = {
+    kind: 'join',
+    ...from('billing'),
+    group: 'billing',
+    topics: ['orders', 'refunds'],
+  };
+  const offsets = [{ topic: 'refunds', partition: 0, offset: 1 }];
+  const reading = [started('billing', 0), join, received('billing', 0, 1)];
+  expect(
+    causesOf(...reading, { kind: 'groupLeft', group: 'billing', offsets, wallMs: 200 }),
+  ).toEqual(['group billing received offset 0 of orders-0, and left without a commit']);
 });
 
 it('does not blame a group that has committed only in another topic', () => {
@@ -154,6 +213,8 @@ it('does not blame a group that has committed only in another topic', () => {
 it.each([
   [4000, 1],
   [150, 0],
+  // This producer had closed before the delivery, which says nothing about the end of its test.
+  [50, 1],
 ])(
   'blames a group that tests with different topics share only if its test has waited: until %i ms',
   (wallMs, count) => {

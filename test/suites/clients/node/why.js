@@ -198,7 +198,7 @@ async function offsetOutOfRange() {
   await admin.disconnect();
   const stuck = reader('range-reader', 'range-group', 'range', { 'auto.offset.reset': 'error' });
   const pattern =
-    /^range-(group|reader) fetched offset 1 of range-0 .+, but the log starts at 3: auto.offset.reset determines/;
+    /^(group range-group|client range-reader) fetched offset 1 of range-0 .+, but the log starts at 3: auto.offset.reset determines/;
   await expectWhy('range-group', 'offsetOutOfRange', pattern);
   await expectWhy('range-reader', 'offsetOutOfRange', pattern);
   await stuck.kill();
@@ -229,7 +229,7 @@ async function fullDisk() {
     await expectWhy(
       'disk-writer',
       'logDirectoryFailed',
-      /^disk-writer received an error from Produce for disk-0 .+: the log of disk-0 is offline until the broker is restarted: [ab]: the disk is full/,
+      /^client disk-writer received an error from Produce for disk-0 .+: the log of disk-0 is offline until the broker is restarted: [ab]: the disk is full/,
       broker,
     );
     await producer.disconnect();
@@ -256,11 +256,11 @@ async function missingAcl() {
     });
     await sent.catch(() => {});
     const pattern =
-      /^acl-writer, as User:alice, is not authorized to (DESCRIBE|WRITE) topic orders: no ACL allows it/;
+      /^client acl-writer, as User:alice, is not authorized to (DESCRIBE|WRITE) topic orders: no ACL allows it/;
     await expectWhy('acl-writer', 'denied', pattern, broker);
     await producer.disconnect();
     await produce('login-writer', 'orders', [], { broker, sasl: wrong }).catch(() => {});
-    const away = /^login-writer from 127\.0\.0\.1 was rejected by listener \S+ .+: PLAIN: /;
+    const away = /^client login-writer from 127\.0\.0\.1 was rejected by listener \S+ .+: PLAIN: /;
     await expectWhy('login-writer', 'turnedAway', away, broker);
   } finally {
     await broker.stop();
@@ -284,7 +284,7 @@ async function quota() {
   await expectWhy(
     'quota-writer',
     'quota',
-    /^quota-writer is throttled for another [\d.]+ s: it exceeds its quota, producer_byte_rate=1000$/,
+    /^client quota-writer is throttled for another [\d.]+ s: it exceeds its quota, producer_byte_rate=1000$/,
   );
   await producer.disconnect();
 }
@@ -295,7 +295,7 @@ async function largeRecord() {
   await expectWhy(
     'large-writer',
     'recordTooLarge',
-    /^large-writer received an error from Produce for large-0 .+: a batch in a request of 2,\d+ bytes exceeds the topic's max.message.bytes, 1,000 bytes \[MESSAGE_TOO_LARGE\]$/,
+    /^client large-writer received an error from Produce for large-0 .+: a batch in a request of 2,\d+ bytes exceeds the topic's max.message.bytes, 1,000 bytes \[MESSAGE_TOO_LARGE\]$/,
   );
   await producer.disconnect();
 }
@@ -327,8 +327,12 @@ async function deletedTopic() {
   await admin.connect();
   await admin.deleteTopics({ topics: ['gone'] });
   await admin.disconnect();
-  await expectWhy('gone-reader', 'noTopic', /^gone-reader .+ which does not exist/);
-  await expectWhy('gone-group', 'noTopic', /^gone-group requests topic gone, which does not exist/);
+  await expectWhy('gone-reader', 'noTopic', /^client gone-reader .+ which does not exist/);
+  await expectWhy(
+    'gone-group',
+    'noTopic',
+    /^group gone-group requests topic gone, which does not exist/,
+  );
   await subscribed.kill();
 }
 
@@ -340,7 +344,7 @@ async function wrongListener() {
   await expectWhy(
     '127.0.0.1',
     'turnedAway',
-    /^127\.0\.0\.1 was rejected by listener PLAINTEXT .+: TLS, which this listener does not accept/,
+    /^a client without id from 127\.0\.0\.1 was rejected by listener PLAINTEXT .+: TLS, which this listener does not accept/,
   );
 }
 
