@@ -21,7 +21,7 @@ const STRICT: Options = { strict: true, shortWaits: true };
 const ORDERS: Options = { topics: { orders: {} } };
 const SKIPPED =
   'group billing (client shop) started at the end of orders-0 and skipped offsets 0 to 1, which were written during ' +
-  "this run. Wait for the group's ready() before producing, or use fromBeginning: true";
+  'this run. Wait until the group is ready before producing, or use fromBeginning: true';
 
 async function start(options: Options = {}): Promise<TestBroker> {
   const kafka = await startTestBroker(options);

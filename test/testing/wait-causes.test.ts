@@ -108,6 +108,9 @@ it("leaves a wait's causes out of the report of the test that it has failed", as
   expect(causesIn(kafka.report(reportOptionsFor([error])))).toEqual([
     expect.stringMatching(/^group a /),
   ]);
+  expect(reportOptionsFor([new Error('no bill', { cause: error })])).toEqual({
+    newCausesOnly: true,
+  });
   expect(causesIn(kafka.report(reportOptionsFor([new Error('another failure')])))).toHaveLength(4);
 });
 

@@ -51,11 +51,16 @@ export async function runWithBroker(
   const hasFailed = status !== 0 && !TERMINATION_SIGNALS.includes(status);
   const hasDied = !broker.isRunning;
   if (hasDied) printNote(`odradek: the broker exited before the command (${await broker.ended})`);
-  const facts = hasFailed && !hasDied ? await diagnose(started.connection) : null;
+  const { facts, problem }: Diagnosis =
+    hasFailed && !hasDied ? await diagnose(started.connection) : {};
   // The broker's last events have arrived once it has exited.
   await broker.stop();
-  if (hasFailed) for (const note of hints.failureNotes(facts)) printNote(note);
+  if (hasFailed) for (const note of hints.failureNotes(facts ?? null)) printNote(note);
   else if (status === 0) for (const note of hints.successNotes()) printNote(note);
+  if (problem !== undefined)
+    printNote(
+      `odradek: some causes may be missing, because the broker's state is unknown: ${problem}`,
+    );
   const isUsed = source === undefined || broker.hasServedClient;
   const log = broker.logWithoutStartupWarnings();
   if (((hasFailed && isUsed) || hasDied) && log !== '') {
@@ -106,14 +111,15 @@ async function report(
   );
 }
 
+type Diagnosis = { readonly facts?: ClusterFacts; readonly problem?: string };
+
 /** Returns the broker's state. It never rejects, so that the command's own failure stays the result. */
-async function diagnose(connection: ConnectionOptions): Promise<ClusterFacts | null> {
+async function diagnose(connection: ConnectionOptions): Promise<Diagnosis> {
   try {
     const facts = import('../why/why-sources.ts').then(({ readFacts }) => readFacts(connection));
     if (!(await waitAtMost(facts, DIAGNOSIS_TIMEOUT_MS))) throw new Error('it does not respond');
-    return await facts;
+    return { facts: await facts };
   } catch (error) {
-    printNote(`odradek: cannot ask the broker why the command failed: ${messageOf(error)}`);
-    return null;
+    return { problem: messageOf(error) };
   }
 }

@@ -21,7 +21,7 @@ const TESTS_MAX = 1000;
 const LIBRARY_ADVICE: Advice = {
   createTopic: () => 'with the option "topics"',
   setConfig: (name, value) => `set ${name}=${value} in the option "config"`,
-  awaitConsumer: () => "wait for the group's ready() before producing",
+  awaitConsumer: () => 'wait until the group is ready before producing',
 };
 
 /** With `name`, only the causes about a topic or group whose name contains it. */

@@ -45,7 +45,7 @@ export async function reasonsOf(
   const reasons = explanations
     .filter(({ kind, name }) => kind === 'group' && name === group)
     .flatMap(namedReasons)
-    // The possible causes also know the likely name of a missing topic.
+    // The possible causes say how to create a missing topic with this library.
     .filter(({ remedy }) => remedy?.kind !== 'createTopic');
   const told = reasons.slice(0, WAIT_FINDINGS_MAX - 1).map(idOf);
   const lines = await causes({ group, told }).catch(() => []);

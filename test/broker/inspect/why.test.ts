@@ -208,6 +208,18 @@ it('explains a quorum without a majority, but not an election', () => {
   cluster.runUntil(() => causes().length === 0, 'a new controller');
 });
 
+it('names the likely topic instead of advising to create a misspelled one', () => {
+  const sim = start();
+  createSimTopic(sim, sim.connect(), 'orders');
+  findCoordinator(sim, 'billing');
+  const reader = new NamedClient(sim, 'reader');
+  reader.heartbeat('billing', 0, ['ordres']);
+  reader.request('Fetch', FETCH_BY_NAME, fetchRequest('ordres', 0, 0));
+  const ending = 'requests topic ordres, which does not exist. Did you mean orders?';
+  expect(why(sim, 'billing').sentence).toBe(`group billing ${ending}`);
+  expect(why(sim, 'reader').sentence).toBe(`client reader ${ending}`);
+});
+
 it('explains a deleted topic', () => {
   const sim = start();
   createSimTopic(sim, sim.connect(), 'orders');

@@ -94,6 +94,15 @@ describe.each<[string, Setup, string | RegExp]>([
   });
 });
 
+it("odradek run prints the causes first if it may not read the broker's state", async () => {
+  const config = { ...ACLS, 'allow.everyone.if.no.acl.found': 'false' };
+  const lines = await linesOfRun('none', { config });
+  expect(lines.filter((it) => it.startsWith('odradek: ')).slice(0, 2)).toEqual([
+    'odradek: the command failed. Possible causes:',
+    expect.stringMatching(/^odradek: some causes may be missing, .* Describe permission/),
+  ]);
+});
+
 it('odradek run prints nothing about healthy tests that share a topic', async () => {
   expect(await linesOfRun('none', { strict: true })).toEqual([]);
 });

@@ -6,6 +6,7 @@ import { RecentItems } from '../../../base/collections/recent-items.ts';
 import { likelyName } from '../../../base/text/nearest-word.ts';
 import { ApiKey } from '../../../protocol/api-keys.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { TOPIC_TYPOS_MAX } from '../why/finding.ts';
 import type { TopicFacts } from '../why/node-facts.ts';
 import {
   type AutoCreatedEvent,
@@ -16,8 +17,6 @@ import {
 
 /** Each of these topics is compared with all others. */
 const REQUESTS_MAX = 200;
-/** Three changes turn `foo-topic` into `bar-topic`. */
-const TYPOS_MAX = 2;
 
 export type Misspelling = Request & { readonly likelyTopic: string };
 
@@ -76,7 +75,7 @@ export class MisspelledTopics {
   list(unreadTopics: ReadonlySet<string>): Misspelling[] {
     return [...this.requests.values()].flatMap((request) => {
       if (request.isCreated && request.group === null) return [];
-      const likelyTopic = likelyName(request.topic, unreadTopics, TYPOS_MAX);
+      const likelyTopic = likelyName(request.topic, unreadTopics, TOPIC_TYPOS_MAX);
       return likelyTopic === null ? [] : [{ ...request, likelyTopic }];
     });
   }
@@ -90,7 +89,7 @@ export class MisspelledTopics {
   findLikelyTopic(topic: string, current: readonly TopicFacts[]): string | null {
     if (this.intended.find(topic) !== undefined) return null;
     const existing = current.map(({ name }) => name).filter((it) => !this.requests.find(it));
-    return likelyName(topic, new Set([...this.intended.values(), ...existing]), TYPOS_MAX);
+    return likelyName(topic, new Set([...this.intended.values(), ...existing]), TOPIC_TYPOS_MAX);
   }
 
   private note(request: Request): void {

@@ -19,7 +19,7 @@ const WAIT_MS_MIN = 1000;
 export type UncommittedRecord = {
   readonly group: string;
   readonly record: RecordPlace;
-  /** Whether the group has committed in a topic of its subscription. Many tests never commit, and some share a group id with others that do. */
+  /** Whether the group has committed in a topic of its subscription. Tests that never commit may share its id. */
   readonly hasCommitted: boolean;
   readonly receivedAtMs: number;
   /** Null if the group still has a member. librdkafka keeps one alive after its application's thread has ended. */

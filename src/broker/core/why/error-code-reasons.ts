@@ -101,7 +101,11 @@ export function errorCodeReason(
     errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION &&
     topic &&
     view.partitionCountOf(topic) === null;
-  if (isGone) return { ...missingTopicFinding(who, topic), agoMs };
+  if (isGone)
+    return {
+      ...missingTopicFinding(who, topic, { likelyTopic: view.findLikelyTopic(topic) }),
+      agoMs,
+    };
   const found = EXPLAINER_BY_ERROR.get(errorCode)?.(view, refusal) ?? null;
   if (found === null) return null;
   const times = count === 1 ? '' : `${formatCount(count, 'time')}, last `;

@@ -6,6 +6,9 @@ import { unreachable } from '../../../base/assert.ts';
 import { escapeControlCharacters, formatName } from './formatting.ts';
 import type { TopicPartition } from './why-view.ts';
 
+/** Three changes turn `foo-topic` into `bar-topic`. */
+export const TOPIC_TYPOS_MAX = 2;
+
 export type RecordPlace = TopicPartition & { readonly offset: number };
 
 /** What the reader can try. */

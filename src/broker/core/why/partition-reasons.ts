@@ -78,7 +78,8 @@ export function missingReason(
     return { cause, sentence, topic };
   }
   const count = view.partitionCountOf(topic);
-  if (count === null) return missingTopicFinding(who, topic);
+  if (count === null)
+    return missingTopicFinding(who, topic, { likelyTopic: view.findLikelyTopic(topic) });
   if (partition === null || partition < count) return null;
   const name = formatPartition(topic, partition);
   const has = `${formatName(topic)} has ${formatCount(count, 'partition')}`;

@@ -95,7 +95,8 @@ function statusText(who: string, client: ClientFacts): string {
 function closedReason({ clientId, host }: ClientFacts, closing: ClosedConnectionFacts): Reason {
   const { listener, reason, agoMs, count } = closing;
   const times = count === 1 ? '' : `${formatCount(count, 'time')}, last `;
-  const sentence = `${clientText(clientId)} from ${host} was rejected by listener ${listener} ${times}${formatAgo(agoMs)}: ${reason}`;
+  const who = `${clientText(clientId)} from ${host}`;
+  const sentence = `${who} was rejected by listener ${listener} ${times}${formatAgo(agoMs)}: ${reason}`;
   // A failed authentication is the only rejection with a response.
   const response = { clientId, error: errorName(ErrorCode.SASL_AUTHENTICATION_FAILED) };
   return reasonOfEvent(

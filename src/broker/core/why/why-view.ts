@@ -222,6 +222,8 @@ export type FetchActivity = {
 export interface WhyView {
   /** Returns the number of partitions, or null if the topic does not exist. */
   partitionCountOf(topic: string): number | null;
+  /** Returns the existing topic of which this name seems to be a misspelling, or null. */
+  findLikelyTopic(missingTopic: string): string | null;
   /** Returns undefined if the partition does not exist, or is healthy and its leader could not be asked. */
   findPartition(topic: string, partition: number): PartitionFacts | undefined;
   /** Returns the oldest open transaction of a partition, or null if there is none. */

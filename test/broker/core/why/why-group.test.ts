@@ -6,6 +6,7 @@ import { whyGroup } from '../../../../src/broker/core/why/why-group.ts';
 import type { WhyView } from '../../../../src/broker/core/why/why-view.ts';
 
 const ELSEWHERE: WhyView = {
+  findLikelyTopic: () => null,
   partitionCountOf: () => 1,
   findPartition: (topic, partition) => ({
     topic,
