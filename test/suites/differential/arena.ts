@@ -28,6 +28,8 @@ export class Arena {
   private queued: (() => void)[] = [];
   private awaitingRestart: ((restart: Promise<void>) => void)[] = [];
   private isRestarting = false;
+  /** The number of sequences that run alone, or wait to. No others start meanwhile. */
+  private aloneCount = 0;
 
   constructor(setup: Setup) {
     this.setup = setup;
@@ -44,9 +46,9 @@ export class Arena {
     await Promise.all([this.kafka.stop(), this.odradek.stop()]);
   }
 
-  /** Compares the brokers. */
-  run(steps: readonly Step[]): Promise<Outcome> {
-    return this.admit(steps, () => {
+  /** Compares the brokers. A sequence is several times faster if it runs alone. */
+  run(steps: readonly Step[], isAlone = false): Promise<Outcome> {
+    return this.admit(steps, isAlone, () => {
       const namespace = newNamespace();
       const peers = {
         kafka: new LivePeer(this.kafka, namespace),
@@ -62,7 +64,7 @@ export class Arena {
 
   /** Compares Apache Kafka with a recording of itself. Kafka takes Odradek's place in the outcome. */
   checkRecording(steps: readonly RecordedStep[]): Promise<Outcome> {
-    return this.admit(steps, () => {
+    return this.admit(steps, false, () => {
       const peers = {
         kafka: new RecordedPeer(steps),
         odradek: new LivePeer(this.kafka, newNamespace()),
@@ -75,9 +77,15 @@ export class Arena {
     });
   }
 
-  private async admit(steps: readonly Step[], run: () => Promise<Outcome>): Promise<Outcome> {
+  private async admit(
+    steps: readonly Step[],
+    isAlone: boolean,
+    run: () => Promise<Outcome>,
+  ): Promise<Outcome> {
+    if (isAlone) this.aloneCount++;
     while (
       this.running.length === this.capacity ||
+      (isAlone ? this.running.length : this.aloneCount) > 0 ||
       this.isRestarting ||
       this.running.some((other) => interfere(this.setup, steps, other))
     )
@@ -87,6 +95,7 @@ export class Arena {
     try {
       return await this.explaining(run());
     } finally {
+      if (isAlone) this.aloneCount--;
       this.running.splice(this.running.indexOf(steps), 1);
       // The callers first get their turn to start more sequences, which can then share the next restart.
       setImmediate(() => this.restartIfAllWait());

@@ -30,7 +30,7 @@ export type Outcome = {
   readonly failures: readonly Scene[];
   /** The number of steps that were sent. */
   readonly stepCount: number;
-  /** The brokers differed after a timer could have fired on only one of them, which has ended the sequence. */
+  /** A response about groups came so late that a broker may have refreshed a pattern before it. */
   readonly isOverdue: boolean;
 };
 
@@ -77,7 +77,7 @@ class Lockstep implements Outcome {
       this.waiting = [];
       this.restartIndex = index;
       for (const peer of this.peers) peer.disconnect();
-      return this.rules.restart();
+      return this.restart();
     }
     if (step.request['subscribedTopicRegex'])
       this.patternRefreshAtMs = Math.min(
@@ -93,6 +93,13 @@ class Lockstep implements Outcome {
     if (mayWait(step)) this.waiting.push(pending);
     else await this.finish(pending);
     if (this.waiting.length > 0 && !isRead(step)) await this.finishWoken();
+  }
+
+  /** A restart can take any time, so it is made to last until the patterns are due for a refresh on both brokers. */
+  private async restart(): Promise<void> {
+    const hasPatterns = Number.isFinite(this.patternRefreshAtMs);
+    await Promise.all([this.rules.restart(), hasPatterns && sleep(PATTERN_REFRESH_MS)]);
+    if (hasPatterns) this.patternRefreshAtMs = performance.now() + PATTERN_REFRESH_MS;
   }
 
   /** Finishes each waiting request to which a peer has responded. The other peer must then respond too. */
@@ -111,10 +118,9 @@ class Lockstep implements Outcome {
 
   private async finish(pending: Pending): Promise<void> {
     const exchange = await this.exchangeOf(pending);
+    this.isOverdue ||= performance.now() > this.patternRefreshAtMs && isAboutGroups(exchange.step);
     for (const { scene, entry } of this.judge(exchange)) {
       if (entry !== undefined) this.accepted.push({ entry, scene });
-      else if (performance.now() > this.patternRefreshAtMs && isAboutGroups(exchange.step))
-        this.isOverdue = true;
       else this.failures.push(scene);
       this.hasEnded ||= entry === undefined || entry.endsSequence === true;
     }

@@ -11,6 +11,24 @@ import type { Step } from './step.ts';
 /** The sizes of the groups of repetitions. Two equally likely results then both occur, except once in 65,000 searches. */
 const WAVES = [1, 3, 12];
 
+/** The limit on the runs that replace an overdue one. */
+const RUNS_ALONE_MAX = 3;
+
+/**
+ * Runs a sequence. A doubtful outcome of an overdue run may come from a broker's timer, so the sequence then runs again,
+ * alone. If it is never fast enough, the last outcome stands.
+ */
+export async function runInTime(
+  arena: Runner,
+  steps: readonly Step[],
+  isDoubtful = ({ failures }: Outcome): boolean => failures.length > 0,
+): Promise<Outcome> {
+  let outcome = await arena.run(steps);
+  for (let i = 0; i < RUNS_ALONE_MAX && outcome.isOverdue && isDoubtful(outcome); i++)
+    outcome = await arena.run(steps, true);
+  return outcome;
+}
+
 /**
  * Repeats a sequence, and returns the differences in whose field Kafka has given one result every time. That Odradek agrees
  * in a repetition excuses nothing, because its own result must not vary where Kafka's does not.
@@ -23,11 +41,12 @@ export async function withoutRaces(
   let remaining = first.failures;
   for (const length of WAVES) {
     if (remaining.length === 0) break;
+    const varies = (outcome: Outcome) => remaining.some((scene) => kafkaVaries(scene, outcome));
     const outcomes = await Promise.all(
-      Array.from({ length }, () => arena.run(steps.slice(0, first.stepCount))),
+      Array.from({ length }, () => runInTime(arena, steps.slice(0, first.stepCount), varies)),
     );
     remaining = remaining.filter(
-      (scene) => !outcomes.some((outcome) => kafkaVaries(scene, outcome)),
+      (scene) => !outcomes.some((outcome) => !outcome.isOverdue && kafkaVaries(scene, outcome)),
     );
   }
   return remaining;

@@ -1,9 +1,9 @@
 /** The parts of a search that need no broker: the generator, the test for Kafka's races, and shrinking. */
-import { describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { generate } from './generator/profiles.ts';
 import { runInLockstep } from './lockstep.ts';
 import type { Peer } from './peers/peer.ts';
-import { withoutRaces } from './races.ts';
+import { runInTime, withoutRaces } from './races.ts';
 import { signatureOf } from './report.ts';
 import { PLAIN, SETUPS } from './setups.ts';
 import { shrink } from './shrink.ts';
@@ -92,5 +92,42 @@ describe('a difference', () => {
       signatureOf(outcome.failures[0]!),
     );
     expect(small.steps).toEqual([deletion('cause'), deletion('effect')]);
+  });
+});
+
+describe('a sequence that outlasts the refresh of its pattern', () => {
+  const steps: Step[] = [
+    { api: 'ConsumerGroupHeartbeat', v: 1, request: { subscribedTopicRegex: '~.*' } },
+  ];
+  let isSlow = false;
+  afterEach(() => vi.restoreAllMocks());
+
+  /** Returns brokers that are slow beside other sequences or, with `isAlwaysSlow`, also alone. */
+  function busyArenaOf(kafka: Broker, odradek: Broker, isAlwaysSlow = false) {
+    let nowMs = 0;
+    vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += isSlow ? 11_000 : 1));
+    const arena = arenaOf(kafka, odradek);
+    const run = (sequence: readonly Step[], isAlone = false) => {
+      isSlow = isAlwaysSlow || !isAlone;
+      return arena.run(sequence);
+    };
+    return { ...arena, run };
+  }
+
+  it.each([
+    ['passes if the brokers agree in a faster run', () => Number(isSlow), false, 0],
+    ['fails if they also differ in a faster run', () => 1, false, 1],
+    ['fails if no run is fast enough', () => Number(isSlow), true, 1],
+  ])('%s', async (_, kafka, isAlwaysSlow, failureCount) => {
+    const arena = busyArenaOf(kafka, () => 0, isAlwaysSlow);
+    expect((await runInTime(arena, steps)).failures).toHaveLength(failureCount);
+  });
+
+  it('is no evidence of a race', async () => {
+    const arena = busyArenaOf(
+      () => Number(isSlow),
+      () => 2,
+    );
+    expect(await withoutRaces(arena, steps, await runInTime(arena, steps))).toHaveLength(1);
   });
 });

@@ -3,7 +3,7 @@ import type { Totals } from '../../support/suite.js';
 import type { Arena } from './arena.ts';
 import { generate, profileOf } from './generator/profiles.ts';
 import type { Outcome } from './lockstep.ts';
-import { withoutRaces } from './races.ts';
+import { runInTime, withoutRaces } from './races.ts';
 import { describeExchange, describeFailure, signatureOf } from './report.ts';
 import type { Setup } from './setups.ts';
 import { shrink } from './shrink.ts';
@@ -75,7 +75,7 @@ export class Search {
     this.seedCount++;
     const steps = generate(seed, this.setup);
     const command = `npm run suite -- differential --setup ${this.setup.name} --seed ${seed}`;
-    const outcome = await arena.run(steps).catch((cause: Error) => {
+    const outcome = await runInTime(arena, steps).catch((cause: Error) => {
       throw new Error(`${command} repeats it: ${cause.message}`, { cause });
     });
     this.tally(outcome, steps.length);
@@ -91,7 +91,8 @@ export class Search {
       failures.find((it) => this.failures.has(signatureOf(it))) ?? failures[0]!,
     );
     const seconds = Math.round((performance.now() - this.startMs) / 1000);
-    const title = `FAILED seed ${seed} (${profile}) after ${seconds} s: ${signature}`;
+    const pace = outcome.isOverdue ? ', too slow to rule out a refresh of its patterns' : '';
+    const title = `FAILED seed ${seed} (${profile}${pace}) after ${seconds} s: ${signature}`;
     if (increment(this.failures, signature) > 1) return console.log(title);
     const found = { steps: steps.slice(0, outcome.stepCount), outcome };
     const small = this.options.shrinks ? await shrink(arena, found, signature) : found;
@@ -101,15 +102,11 @@ export class Search {
     );
   }
 
-  private tally(
-    { exchanges, accepted, failures, stepCount, isOverdue }: Outcome,
-    length: number,
-  ): void {
+  private tally({ exchanges, accepted, failures, stepCount }: Outcome, length: number): void {
     this.requestCount += exchanges.length;
     if (this.options.printsHistory)
       for (const exchange of exchanges) console.log(describeExchange(exchange));
-    if (isOverdue) increment(this.races, 'the refresh of patterns after ten seconds');
-    else if (stepCount < length && failures.length === 0)
+    if (stepCount < length && failures.length === 0)
       increment(this.endings, accepted.findLast(({ entry }) => entry.endsSequence)!.entry.name);
   }
 

@@ -17,7 +17,7 @@ export async function shrink(arena: Runner, found: Witness, signature: string): 
   let runCount = 0;
   const attempt = async (steps: Step[]): Promise<Witness | null> => {
     const outcome = await arena.run(steps);
-    return outcome.failures.some((it) => signatureOf(it) === signature)
+    return !outcome.isOverdue && outcome.failures.some((it) => signatureOf(it) === signature)
       ? cut({ steps, outcome })
       : null;
   };

@@ -75,7 +75,6 @@ export function withResponses(
 export function findProblem({ name, steps }: StoredSequence, outcome: Outcome): string | null {
   const [kind, ownName] = name.split('/');
   if (outcome.failures.length > 0) return describeFailure(outcome.failures);
-  if (outcome.isOverdue) return 'the brokers differ, more than ten seconds after the first pattern';
   const last = outcome.accepted.at(-1)?.entry.name;
   if (outcome.stepCount < steps.length)
     return `the accepted difference ${last} ends the sequence early`;

@@ -27,7 +27,7 @@ import { Arena } from './arena.ts';
 import { hasProfile } from './generator/profiles.ts';
 import type { Outcome } from './lockstep.ts';
 import { Deployment } from './peers/deployment.ts';
-import { withoutRaces } from './races.ts';
+import { runInTime, withoutRaces } from './races.ts';
 import { describeExchange, describeFailure } from './report.ts';
 import { Search, type SearchOptions } from './search.ts';
 import { SETUPS, type Setup } from './setups.ts';
@@ -131,7 +131,7 @@ function searchCase(setup: Setup): Case {
 
 async function check(sequence: StoredSequence): Promise<void> {
   const arena = await arenaOf(sequence.setup);
-  const outcome = await arena.run(sequence.steps);
+  const outcome = await runInTime(arena, sequence.steps);
   if (options.history)
     for (const exchange of outcome.exchanges) console.log(describeExchange(exchange));
   if (options.record) await record(arena, sequence, outcome);

@@ -82,6 +82,7 @@ export class LivePeer implements Peer {
 
   disconnect(): void {
     this.connections.closeAll();
+    this.settler.expectPatternRefresh();
   }
 
   async cleanUp(): Promise<void> {

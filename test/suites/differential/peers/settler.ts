@@ -61,6 +61,11 @@ export class Settler {
     if (this.deployment.setup.nodeCount > 1) await this.replicated();
   }
 
+  /** After a restart, the next request of a member has its group's patterns resolved again. */
+  expectPatternRefresh(): void {
+    for (const groupId of this.patternsByGroup.keys()) this.patternsByGroup.set(groupId, []);
+  }
+
   /** Returns the sequence's existing topics. */
   async topics(...others: string[]): Promise<MetadataResponseTopic[]> {
     const topics = [...this.requestedTopics, ...others].map((name) => ({ name }));
