@@ -11,10 +11,6 @@ import {
   type Scene,
 } from './entry.ts';
 
-const LEAVE_EPOCH = -1;
-/** No sequence has enough steps to reach this epoch. */
-const EPOCH_MAX = 100;
-
 /** Returns the requests to the same group that were sent while this one waited. */
 function sentDuringWait({ exchange: { step, index }, sent }: Scene): RequestStep[] {
   const later = sent.slice(index + 1).filter((it) => it.api !== 'Restart');
@@ -95,68 +91,6 @@ const OFFSET_PATHS = [
   '.metadata',
   '.errorCode',
 ].map((field) => `topics.partitions${field}`);
-
-/**
- * Returns whether a member has brought a new pattern into a group whose members all had one subscription, with a heartbeat
- * that computed an assignment without raising the group's epoch itself.
- */
-function hasAssignedBeforeResolving({ history, exchange }: Scene): boolean {
-  const members = new Map<string, { names: string; pattern: unknown }>();
-  let latestEpoch = 0;
-  for (const { step, kafka } of [...history, exchange]) {
-    if (step.api !== 'ConsumerGroupHeartbeat' || kafka['errorCode'] !== 'NONE') continue;
-    const { groupId, subscribedTopicNames, subscribedTopicRegex } = step.request;
-    if (groupId !== '~g') continue;
-    const [memberId, epoch] = [String(kafka['memberId']), Number(kafka['memberEpoch'])];
-    const before = members.get(memberId) ?? { names: '', pattern: '' };
-    const names = String(subscribedTopicNames ?? before.names);
-    const pattern = subscribedTopicRegex ?? before.pattern;
-    const all = [...members.values()];
-    const isNewPattern = pattern !== '' && all.every((it) => it.pattern !== pattern);
-    const wereAlike = all.every((it) => isDeepStrictEqual(it, all[0]));
-    const mayHaveAssigned = members.has(memberId) || epoch > latestEpoch;
-    if (epoch === LEAVE_EPOCH) members.delete(memberId);
-    else members.set(memberId, { names, pattern });
-    if (isNewPattern && wereAlike && mayHaveAssigned && names === before.names && members.size > 1)
-      return true;
-    latestEpoch = Math.max(latestEpoch, epoch);
-  }
-  return false;
-}
-
-/** A member keeps its epoch, and its group is Reconciling, on the broker that has taken partitions from it. */
-function isOtherAssignment({ difference: { kafka, odradek, path } }: Scene): boolean {
-  const both = [kafka, odradek];
-  if (path.endsWith('groupState'))
-    return both.every((it) => it === 'Stable' || it === 'Reconciling');
-  if (path.endsWith('memberEpoch'))
-    return both.every((it) => typeof it === 'number' && it > 0 && it < EPOCH_MAX);
-  return both.every((it) => it === undefined || typeof it === 'object');
-}
-
-const ASSIGNMENT_PATHS = [
-  'assignment',
-  ...['assignment', 'groups.members.assignment', 'groups.members.targetAssignment'].flatMap(
-    (path) => [`${path}.topicPartitions`, `${path}.topicPartitions.partitions`],
-  ),
-  'memberEpoch',
-  'groups.members.memberEpoch',
-  'groups.groupState',
-];
-
-/** Returns whether a member has joined again under its id, but with a new instance id. */
-function hasChangedInstance({ history, exchange }: Scene): boolean {
-  const instanceByMember = new Map<unknown, unknown>();
-  for (const { step, kafka } of [...history, exchange]) {
-    if (step.api !== 'ConsumerGroupHeartbeat' || kafka['errorCode'] !== 'NONE') continue;
-    const key = `${step.request['groupId']} ${kafka['memberId']}`;
-    const instanceId = step.request['instanceId'] ?? instanceByMember.get(key) ?? null;
-    if (instanceByMember.has(key) && instanceByMember.get(key) !== instanceId) return true;
-    if (kafka['memberEpoch'] === LEAVE_EPOCH) instanceByMember.delete(key);
-    else instanceByMember.set(key, instanceId);
-  }
-  return false;
-}
 
 /** Returns whether a JoinGroup to this group has lacked the protocol of its latest generation. */
 function hasDroppedProtocol(scene: Scene): boolean {
@@ -246,27 +180,6 @@ export const GROUP_DIFFERENCES: readonly Accepted[] = [
     paths: ['protocolName'],
     values: [['sticky', 'range']],
     when: (scene) => requested(scene, 'protocols.name').filter((it) => it === 'range').length > 1,
-    endsSequence: true,
-  },
-  {
-    name: 'assignment-before-pattern',
-    reason:
-      "If the heartbeat that brings a new pattern computes an assignment, Kafka still takes all members' subscriptions to be equal. Some partitions then have no consumer.",
-    manual: 'brings a new pattern while the group waits for an assignment',
-    apis: ['ConsumerGroupHeartbeat', 'ConsumerGroupDescribe', 'ListGroups'],
-    paths: ASSIGNMENT_PATHS,
-    values: isOtherAssignment,
-    when: hasAssignedBeforeResolving,
-    endsSequence: true,
-  },
-  {
-    name: 'changed-instance-id',
-    reason:
-      'Kafka finds no target assignment for a member that joins again with a new instance id. No client changes its instance id.',
-    apis: ['ConsumerGroupHeartbeat', 'ConsumerGroupDescribe', 'ListGroups'],
-    paths: ASSIGNMENT_PATHS,
-    values: isOtherAssignment,
-    when: hasChangedInstance,
     endsSequence: true,
   },
   {

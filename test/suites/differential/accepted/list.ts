@@ -6,6 +6,7 @@
  */
 import { ADMIN_DIFFERENCES } from './admin.ts';
 import { CLUSTER_DIFFERENCES } from './cluster.ts';
+import { CONSUMER_GROUP_DIFFERENCES } from './consumer-groups.ts';
 import type { Accepted } from './entry.ts';
 import { GROUP_DIFFERENCES } from './groups.ts';
 import { OLDER_GROUP_DIFFERENCES } from './older-groups.ts';
@@ -21,6 +22,7 @@ export const ACCEPTED: readonly Accepted[] = [
   ...RECORD_DIFFERENCES,
   ...TRANSACTION_DIFFERENCES,
   ...GROUP_DIFFERENCES,
+  ...CONSUMER_GROUP_DIFFERENCES,
   ...SHARE_DIFFERENCES,
   ...STREAMS_DIFFERENCES,
   ...CLUSTER_DIFFERENCES,

@@ -1,5 +1,6 @@
 /** The members C0, C1 and C2 of a consumer group (KIP-848). */
 import { LONG_TIMEOUT_MS } from '../setups.ts';
+import { type SymbolicRequest, valuesAt } from '../step.ts';
 import {
   anyGroup,
   changedTopics,
@@ -57,9 +58,20 @@ function member(s: Script): string {
   );
 }
 
-/** Patterns need version 1. */
-function heartbeatVersion(s: Script): number {
-  return s.version('ConsumerGroupHeartbeat', s.profile === 'patterns' ? 1 : 0);
+/** Patterns need version 1. Kafka can assign wrongly after a pattern or a join without topics, as only the targets show at once. */
+function addHeartbeat(
+  s: Script,
+  c: string,
+  request: SymbolicRequest<'ConsumerGroupHeartbeat'>,
+): void {
+  const hasPatterns = s.profile === 'patterns';
+  const v = s.version('ConsumerGroupHeartbeat', hasPatterns ? 1 : 0);
+  s.add('ConsumerGroupHeartbeat', request, { actor: c, v });
+  const lacksTopics =
+    request.memberEpoch === 0 &&
+    valuesAt(request, 'subscribedTopicNames').every((it) => it === null);
+  if (!s.isOlderRelease && (lacksTopics || (hasPatterns && request.subscribedTopicRegex)))
+    s.steps.push({ api: 'ConsumerGroupDescribe', v: 1, request: { groupIds: [request.groupId] } });
 }
 
 export function joinConsumerGroup(s: Script, c: string): void {
@@ -74,7 +86,7 @@ export function joinConsumerGroup(s: Script, c: string): void {
     serverAssignor: serverAssignor(s),
     topicPartitions: s.mostly([], null),
   };
-  s.add('ConsumerGroupHeartbeat', request, { actor: c, v: heartbeatVersion(s) });
+  addHeartbeat(s, c, request);
 }
 
 function heartbeat(s: Script): void {
@@ -94,7 +106,7 @@ function heartbeat(s: Script): void {
     rackId: s.mostly(null, 'r2'),
     topicPartitions: s.sometimes(`$${c}.assignment`, null, null, []),
   };
-  s.add('ConsumerGroupHeartbeat', request, { actor: c, v: heartbeatVersion(s) });
+  addHeartbeat(s, c, request);
 }
 
 export const CONSUMER_OPERATIONS: Record<string, Operation> = {
