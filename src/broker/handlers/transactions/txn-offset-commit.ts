@@ -42,12 +42,17 @@ export function handleTxnOffsetCommit(
     return;
   }
   const partitionIndex = broker.groups.topic.partitionFor(groupId);
+  // A follower must not verify the transaction: it could return a fatal error, where the client should find its coordinator.
+  if (!isLeader(broker, partitionIndex)) {
+    broker.reply(ticket, txnOffsetCommitResponse(command, ErrorCode.NOT_COORDINATOR));
+    return;
+  }
   const producers = findProducers(broker, partitionIndex);
   const mode = modeOf(context.apiVersion);
   const isAsked =
     mode === 'add' || broker.config.boolean('transaction.partition.verification.enable');
   // A fenced producer must get this fatal error, and not the abortable one of a member that has left the group.
-  if (isAsked && isFenced(broker, partitionIndex, request)) {
+  if (isAsked && producers?.isFenced(producerId, producerEpoch) === true) {
     broker.reply(ticket, txnOffsetCommitResponse(command, ErrorCode.INVALID_PRODUCER_EPOCH));
     return;
   }
@@ -166,15 +171,9 @@ function findProducers(
   return partitions.find(GROUP_METADATA_TOPIC_NAME, partitionIndex)?.log?.producers;
 }
 
-/** Only the leader decides, because a follower may have records that it will truncate. */
-function isFenced(
-  { partitions }: TransactionPorts,
-  partitionIndex: number,
-  { producerId, producerEpoch }: TxnOffsetCommitRequest,
-): boolean {
+function isLeader({ partitions }: TransactionPorts, partitionIndex: number): boolean {
   const partition = partitions.find(GROUP_METADATA_TOPIC_NAME, partitionIndex);
-  if (partition === undefined || partitions.checkLeader(partition) !== ErrorCode.NONE) return false;
-  return partition.log?.producers.isFenced(producerId, producerEpoch) === true;
+  return partition !== undefined && partitions.checkLeader(partition) === ErrorCode.NONE;
 }
 
 function authorizationError(
