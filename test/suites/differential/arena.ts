@@ -10,7 +10,7 @@ import type { Setup } from './setups.ts';
 import type { Step } from './step.ts';
 import type { RecordedStep } from './stored.ts';
 
-/** A sequence mostly waits for its brokers to settle. */
+/** A sequence mostly waits for its brokers to settle, and in a cluster twice as long. */
 const CONCURRENT_SEQUENCES = 12;
 
 /** What repeating and shrinking a sequence need of an arena. */
@@ -33,7 +33,7 @@ export class Arena {
 
   constructor(setup: Setup) {
     this.setup = setup;
-    this.capacity = setup.isExclusive ? 1 : CONCURRENT_SEQUENCES;
+    this.capacity = setup.isExclusive ? 1 : CONCURRENT_SEQUENCES * (setup.nodeCount > 1 ? 2 : 1);
     this.kafka = new Deployment('kafka', setup);
     this.odradek = new Deployment('odradek', setup);
   }

@@ -1,6 +1,14 @@
 /** The accepted differences that concern topics, configs, ACLs, quotas and credentials. */
-import { isMessage } from '../step.ts';
-import { type Accepted, isSurplusCopy, kafkaMessage, requested, type Scene } from './entry.ts';
+import { ConfigResourceType } from '../../../../src/protocol/config/resource-type.ts';
+import { isMessage, valuesAt } from '../step.ts';
+import {
+  type Accepted,
+  earlier,
+  isSurplusCopy,
+  kafkaMessage,
+  requested,
+  type Scene,
+} from './entry.ts';
 
 const APPEND = 2;
 
@@ -24,6 +32,13 @@ function appendsNothing(scene: Scene): boolean {
   return requested(scene, 'resources.configs').some(
     (it) => isMessage(it) && it['configOperation'] === APPEND && it['value'] === '',
   );
+}
+
+function setsNumberWithSpaces(scene: Scene, groupId: unknown): boolean {
+  return earlier(scene, 'AlterConfigs', 'IncrementalAlterConfigs')
+    .flatMap(({ step }) => valuesAt(step.request, 'resources'))
+    .filter((it) => valuesAt(it, 'resourceName').includes(groupId))
+    .some((it) => valuesAt(it, 'configs.value').some((value) => /^ \d+ $/.test(String(value))));
 }
 
 export const ADMIN_DIFFERENCES: readonly Accepted[] = [
@@ -77,8 +92,33 @@ export const ADMIN_DIFFERENCES: readonly Accepted[] = [
       ['INVALID_REQUEST', 'NONE'],
     ],
     when: (scene) =>
-      /values must not be empty|must be of format/.test(kafkaMessage(scene)) &&
+      /values must not be empty|must be of format|Invalid value {2}for/.test(kafkaMessage(scene)) &&
       appendsNothing(scene),
     endsSequence: true,
+  },
+  {
+    name: 'group-config-with-spaces',
+    reason:
+      "Kafka accepts a number with spaces around it, but its broker then fails to load the group's configs.",
+    manual: 'A number in a group config has spaces around it',
+    apis: ['ListConfigResources'],
+    paths: ['configResources'],
+    values: ({ difference: { kafka, odradek } }) =>
+      kafka === undefined &&
+      isMessage(odradek) &&
+      odradek['resourceType'] === ConfigResourceType.GROUP,
+    when: (scene) =>
+      setsNumberWithSpaces(scene, valuesAt(scene.difference.odradek, 'resourceName')[0]),
+  },
+  {
+    name: 'quota-filter-with-two-errors',
+    reason:
+      'The brokers name different faults of a filter with an unknown entity type and a wrong match type, which no client sends.',
+    apis: ['DescribeClientQuotas'],
+    paths: ['errorCode'],
+    values: [['UNSUPPORTED_VERSION', 'INVALID_REQUEST']],
+    when: (scene) =>
+      kafkaMessage(scene).startsWith('Unsupported entity type') &&
+      /match.type/i.test(String(scene.exchange.odradek['errorMessage'])),
   },
 ];

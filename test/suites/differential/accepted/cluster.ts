@@ -32,13 +32,24 @@ export const CLUSTER_DIFFERENCES: readonly Accepted[] = [
     name: 'invalid-request-to-another-node',
     reason:
       'A node of Kafka validates a request before it finds that it is not the coordinator. The coordinator of Odradek gives the same error.',
-    apis: ['ConsumerGroupHeartbeat', 'ShareGroupHeartbeat', 'StreamsGroupHeartbeat'],
+    apis: ['ConsumerGroupHeartbeat', 'ShareGroupHeartbeat', 'StreamsGroupHeartbeat', 'JoinGroup'],
     paths: ['errorCode'],
     values: [
       ['INVALID_REQUEST', 'NOT_COORDINATOR'],
+      ['INVALID_SESSION_TIMEOUT', 'NOT_COORDINATOR'],
       ['UNSUPPORTED_ASSIGNOR', 'NOT_COORDINATOR'],
       ['STREAMS_INVALID_TOPOLOGY', 'NOT_COORDINATOR'],
     ],
     when: ({ exchange }) => exchange.step.isMisrouted === true,
+  },
+  {
+    name: 'member-id-from-another-node',
+    reason:
+      "With NOT_COORDINATOR, Odradek repeats the request's member id. Clients keep their own.",
+    apis: ['JoinGroup'],
+    paths: ['memberId'],
+    values: ({ difference: { kafka, odradek } }) =>
+      kafka === '' && /#\d+$|^stranger$|^former$/.test(String(odradek)),
+    when: ({ exchange }) => exchange.kafka['errorCode'] === 'NOT_COORDINATOR',
   },
 ];

@@ -4,13 +4,55 @@ import { ConfigSource } from '../../../../src/protocol/config/config-source.ts';
 import { ConfigResourceType } from '../../../../src/protocol/config/resource-type.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { isMessage, valuesAt } from '../step.ts';
-import { type Accepted, isOlderRelease, kafkaMessage, parent, requested } from './entry.ts';
+import {
+  type Accepted,
+  isOlderRelease,
+  kafkaMessage,
+  parent,
+  requested,
+  type Scene,
+} from './entry.ts';
 
 const { GROUP, CLIENT_METRICS } = ConfigResourceType;
 const [INT_TYPE, LIST_TYPE] = [3, 7];
 const REMOVED_BROKER_CONFIG =
   /^log\.message\.(downconversion\.enable|format\.version|timestamp\.difference\.max\.ms)$/;
+const SHARE_KEY_TYPE = 2;
+const UNKNOWN_ELECTION_TYPE = 2;
 const TWO_PHASE_COMMIT = 15;
+
+/** Returns whether only Odradek has a config's type, synonym or default, or only Kafka a config that was not asked for. */
+function isAddedDetail(scene: Scene): boolean {
+  const { kafka, odradek } = scene.difference;
+  const resources = requested(scene, 'resources').filter((it) =>
+    valuesAt(it, 'resourceType').includes(CLIENT_METRICS),
+  );
+  const namesOf = (resource: unknown): unknown[] => valuesAt(resource, 'configurationKeys');
+  if (kafka === 0) return odradek === INT_TYPE || odradek === LIST_TYPE;
+  if (isDeepStrictEqual(kafka, [])) return Array.isArray(odradek) && odradek.length === 1;
+  if (odradek === undefined)
+    return (
+      isMessage(kafka) &&
+      resources.map(namesOf).some((it) => !it.includes(null) && !it.includes(kafka['name']))
+    );
+  if (kafka !== undefined || !isMessage(odradek)) return false;
+  return odradek['configSource'] === ConfigSource.DEFAULT_CONFIG || odradek['isDefault'] === true;
+}
+
+/** Returns whether the values are equal once each list in Kafka's has lost its repetitions. */
+function hasOnlyRepetitions({ difference: { kafka, odradek } }: Scene): boolean {
+  const distinct = (_: string, value: unknown): unknown =>
+    typeof value === 'string' ? [...new Set(value.split(','))].join() : value;
+  return JSON.stringify(kafka, distinct) === JSON.stringify(odradek);
+}
+
+function hasInvalidInterval(scene: Scene): boolean {
+  const isInt = (text: unknown): boolean =>
+    /^[+-]?\d+$/.test(String(text)) && Math.abs(Number(text)) < 2 ** 31;
+  return requested(scene, 'resources.configs').some(
+    (it) => isMessage(it) && it['name'] === 'interval.ms' && !isInt(it['value']),
+  );
+}
 
 export const OLDER_RELEASE_DIFFERENCES: readonly Accepted[] = [
   {
@@ -114,15 +156,11 @@ export const OLDER_RELEASE_DIFFERENCES: readonly Accepted[] = [
   {
     name: '3.9-subscription-defaults',
     reason:
-      'Kafka 4 has added the defaults and types to the description of a client-metrics subscription.',
+      'Kafka 4 has added the defaults, types and synonyms to the description of a client-metrics subscription, and describes only the requested configs.',
     manual: 'A client-metrics subscription is described with its defaults',
     apis: ['DescribeConfigs'],
-    paths: ['results.configs', 'results.configs.configType'],
-    values: ({ difference: { kafka, odradek } }) =>
-      (kafka === 0 && (odradek === INT_TYPE || odradek === LIST_TYPE)) ||
-      (kafka === undefined &&
-        isMessage(odradek) &&
-        odradek['configSource'] === ConfigSource.DEFAULT_CONFIG),
+    paths: ['results.configs', 'results.configs.configType', 'results.configs.synonyms'],
+    values: isAddedDetail,
     when: (scene) =>
       isOlderRelease(scene) &&
       scene.difference.parents[1]!.kafka['resourceType'] === CLIENT_METRICS,
@@ -139,5 +177,69 @@ export const OLDER_RELEASE_DIFFERENCES: readonly Accepted[] = [
       isOlderRelease(scene) &&
       kafkaMessage(scene).includes('for configuration message.format.version:'),
     endsSequence: true,
+  },
+  {
+    name: '3.9-repeated-element',
+    reason:
+      'Kafka 3.9 describes a list with its repeated elements, which have no effect. Kafka 4 drops them.',
+    manual: 'A list is described without its repeated elements',
+    apis: ['DescribeConfigs'],
+    paths: ['results.configs.value', 'results.configs.synonyms'],
+    values: hasOnlyRepetitions,
+    when: isOlderRelease,
+  },
+  {
+    name: '3.9-invalid-interval',
+    reason: "Kafka 3.9 crashes on a client-metrics subscription's interval that is no number.",
+    manual: 'and an `interval.ms` that is no number gets INVALID_CONFIG',
+    apis: ['AlterConfigs', 'IncrementalAlterConfigs'],
+    paths: ['responses.errorCode'],
+    values: ({ difference: { kafka, odradek } }) =>
+      kafka === 'UNKNOWN_SERVER_ERROR' && String(odradek) in ErrorCode,
+    when: (scene) => isOlderRelease(scene) && hasInvalidInterval(scene),
+    endsSequence: true,
+  },
+  {
+    name: '3.9-blank-match',
+    reason:
+      "Kafka 3.9 takes a subscription's blank `match` for one invalid pattern, and Kafka 4 for none.",
+    manual: 'A blank `match` is accepted',
+    apis: ['AlterConfigs', 'IncrementalAlterConfigs'],
+    paths: ['responses.errorCode'],
+    values: [['INVALID_CONFIG', 'NONE']],
+    when: (scene) =>
+      isOlderRelease(scene) && /^Illegal client matching pattern: *$/.test(kafkaMessage(scene)),
+    endsSequence: true,
+  },
+  {
+    name: '3.9-internal-segment-bytes',
+    reason: "Kafka 4.1 has added this config, which only Kafka's own tests set.",
+    apis: ['CreateTopics', 'AlterConfigs', 'IncrementalAlterConfigs'],
+    paths: ['topics.errorCode', 'responses.errorCode'],
+    values: ({ difference: { kafka, odradek } }) =>
+      kafka === 'INVALID_CONFIG' && String(odradek) in ErrorCode,
+    when: (scene) =>
+      isOlderRelease(scene) &&
+      kafkaMessage(scene) === 'Unknown topic config name: internal.segment.bytes',
+    endsSequence: true,
+  },
+  {
+    name: '3.9-share-coordinator',
+    reason:
+      'Kafka 3.9 has no share coordinator, and Odradek checks the key first. Only a broker looks for that coordinator.',
+    apis: ['FindCoordinator'],
+    paths: ['coordinators.errorCode'],
+    values: [['COORDINATOR_NOT_AVAILABLE', 'INVALID_REQUEST']],
+    when: (scene) => isOlderRelease(scene) && requested(scene, 'keyType').includes(SHARE_KEY_TYPE),
+  },
+  {
+    name: '3.9-unknown-election-type',
+    reason:
+      'Kafka 3.9 checks the type of an election only for each partition. No client sends an unknown type.',
+    apis: ['ElectLeaders'],
+    paths: ['errorCode'],
+    values: [['NONE', 'INVALID_REQUEST']],
+    when: (scene) =>
+      isOlderRelease(scene) && requested(scene, 'electionType').includes(UNKNOWN_ELECTION_TYPE),
   },
 ];

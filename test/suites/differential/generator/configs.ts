@@ -80,6 +80,8 @@ export function config(s: Script, set: ConfigSet): Entry {
   }
   let rows = configRows.filter(([rowSet, name]) => rowSet === set && !OWN.test(name));
   if (set === 'topic' && s.chance(0.5)) rows = rows.filter(([, name]) => COMMON.test(name));
+  if (s.isOlderRelease && s.chance(0.9))
+    rows = rows.filter(([, name]) => !name.startsWith('internal.'));
   if (set === 'broker') rows = rows.filter(([, name]) => !EXTERNAL.test(name));
   if (set === 'broker' && s.chance(0.85)) rows = rows.filter(isDynamic);
   const row = s.pick(...rows);
@@ -91,6 +93,9 @@ function isDynamic([, , , , , , flags]: ConfigRow): boolean {
 }
 
 function valueFor(s: Script, [, name, type, defaultValue, validValues]: ConfigRow): string | null {
+  // Kafka 3.9 crashes on a subscription's odd interval, which ends the sequence.
+  if (s.isOlderRelease && name === 'interval.ms' && s.chance(0.98))
+    return s.pick('0', '100', '60000', '86400000');
   if (s.chance(0.15)) return s.pick(null, ...ODD_VALUES);
   if (name in VALUES_BY_NAME) return s.pick(...VALUES_BY_NAME[name]!);
   if (type === 'BOOLEAN') return s.pick('true', 'false', 'False');

@@ -207,6 +207,8 @@ export const TOPIC_OPERATIONS: Record<string, Operation> = {
   FindCoordinator: (s) => {
     const keyType = s.mostly(s.pick(0, 1), 2, 3);
     const key = (): string => {
+      // With a valid key, Odradek would create a topic that Kafka 3.9 lacks, and that all sequences see.
+      if (keyType === 2 && s.isOlderRelease) return '~sg';
       if (keyType === 2) return s.pick('~sg', '~sg:AAAAAAAAAAAAAAAAAAAAAQ:0');
       return keyType === 0 ? s.group() : s.mostly('~tx', '');
     };

@@ -14,6 +14,9 @@ import type { Names } from './names.ts';
 const CHANGES_METADATA =
   /^(CreateTopics|CreatePartitions|DeleteTopics|\w*AlterConfigs|(Create|Delete)Acls|AlterClientQuotas|AlterUserScramCredentials|AlterPartitionReassignments|ElectLeaders)$/;
 const MOVES_CONSUMERS = /^(ConsumerGroupHeartbeat|JoinGroup|LeaveGroup)$/;
+/** These requests change no partition of the sequence's topics. */
+const CHANGES_ONLY_GROUPS =
+  /Group|Heartbeat|Offset(Commit|Delete)$|^Share|ToTxn$|Acls$|Quotas$|Credentials$/;
 /** The topics that a streams group can create. */
 const INTERNAL_TOPICS = ['~log', '~rep'];
 const MISSING_INTERNAL_TOPICS = 3;
@@ -39,7 +42,7 @@ export class Settler {
 
   /** `request` and `response` are as they were on the wire. */
   async settle(step: RequestStep, request: Message, response: Message): Promise<void> {
-    if (isRead(step)) return;
+    if (isRead(step) || step.api === 'Fetch') return;
     const { api } = step;
     const creates = this.noteCreations(step, request, response);
     if (api === 'AlterPartitionReassignments') await this.reassignmentsEnded();
@@ -58,7 +61,7 @@ export class Settler {
       await this.coordinatorHasWritten();
     if (request['shareSessionEpoch'] === CLOSING_EPOCH && response['errorCode'] === ErrorCode.NONE)
       await this.shareSessionReleased(String(request['groupId']));
-    if (this.deployment.setup.nodeCount > 1) await this.replicated();
+    if (this.deployment.setup.nodeCount > 1) await this.replicated(!CHANGES_ONLY_GROUPS.test(api));
   }
 
   /** After a restart, the next request of a member has its group's patterns resolved again. */
@@ -189,21 +192,22 @@ export class Settler {
   }
 
   /** Waits until every replica has its leader's high watermark and start offset. */
-  private async replicated(): Promise<void> {
-    const topics = await this.topics(GROUP_METADATA_TOPIC_NAME);
-    const ends = await Promise.all(
-      this.deployment.nodeIds.map((id) => this.endOffsetsLedBy(id, topics)),
+  private async replicated(includesOwnTopics: boolean): Promise<void> {
+    const all = await this.topics(GROUP_METADATA_TOPIC_NAME);
+    const topics = all.filter(
+      ({ name }) => includesOwnTopics || name === GROUP_METADATA_TOPIC_NAME,
     );
+    const { nodeIds } = this.deployment;
+    const involved = includesOwnTopics ? nodeIds : [this.deployment.coordinatorOf('group')];
+    const ends = await Promise.all(involved.map((id) => this.endOffsetsLedBy(id, topics)));
     await this.deployment.until(
       'the followers',
       async () => {
-        const views = await Promise.all(
-          this.deployment.nodeIds.map((id) => this.replicasOn(id, ends.flat())),
-        );
-        const all = views.flat();
+        const views = await Promise.all(involved.map((id) => this.replicasOn(id, ends.flat())));
+        const replicas = views.flat();
         const startsOf = (key: string) =>
-          new Set(all.filter((it) => it.key === key).map((it) => it.startOffset));
-        return all.every(({ key, isCaughtUp }) => isCaughtUp && startsOf(key).size === 1);
+          new Set(replicas.filter((it) => it.key === key).map((it) => it.startOffset));
+        return replicas.every(({ key, isCaughtUp }) => isCaughtUp && startsOf(key).size === 1);
       },
       25,
     );
