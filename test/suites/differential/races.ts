@@ -10,6 +10,8 @@ import type { Step } from './step.ts';
 
 /** The sizes of the groups of repetitions. Two equally likely results then both occur, except once in 65,000 searches. */
 const WAVES = [1, 3, 12];
+/** A busy Kafka can need longer than a ShareFetch waits to load or write the state of its partition. */
+const PATIENT_WAIT_MS = 5000;
 
 /** The limit on the runs that replace an overdue one. */
 const RUNS_ALONE_MAX = 3;
@@ -39,17 +41,25 @@ export async function withoutRaces(
   first: Outcome,
 ): Promise<readonly Scene[]> {
   let remaining = first.failures;
+  const repeated = steps
+    .slice(0, first.stepCount)
+    .map((step, index) => (index === first.stepCount - 1 ? withPatience(step) : step));
   for (const length of WAVES) {
     if (remaining.length === 0) break;
     const varies = (outcome: Outcome) => remaining.some((scene) => kafkaVaries(scene, outcome));
     const outcomes = await Promise.all(
-      Array.from({ length }, () => runInTime(arena, steps.slice(0, first.stepCount), varies)),
+      Array.from({ length }, () => runInTime(arena, repeated, varies)),
     );
     remaining = remaining.filter(
       (scene) => !outcomes.some((outcome) => !outcome.isOverdue && kafkaVaries(scene, outcome)),
     );
   }
   return remaining;
+}
+
+function withPatience(step: Step): Step {
+  if (step.api !== 'ShareFetch' || !step.request['maxWaitMs']) return step;
+  return { ...step, request: { ...step.request, maxWaitMs: PATIENT_WAIT_MS } };
 }
 
 function kafkaVaries({ exchange, difference }: Scene, { exchanges }: Outcome): boolean {

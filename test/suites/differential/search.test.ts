@@ -70,6 +70,17 @@ describe('a difference', () => {
     expect(await withoutRaces(arena, steps, await arena.run(steps))).toHaveLength(remaining);
   });
 
+  it('is a race if Kafka only needs longer than a ShareFetch waits', async () => {
+    const fetches: Step[] = [{ api: 'ShareFetch', v: 2, request: { maxWaitMs: 500 } }];
+    const arena = arenaOf(
+      ([fetch]) => Number(Number(fetch!.request['maxWaitMs']) > 2000),
+      () => 1,
+    );
+    const outcome = await arena.run(fetches);
+    expect(outcome.failures).toHaveLength(1);
+    expect(await withoutRaces(arena, fetches, outcome)).toEqual([]);
+  });
+
   it('shrinks to the steps and elements that cause it', async () => {
     const hasSeen = (received: readonly RequestStep[], name: string) =>
       JSON.stringify(received).includes(`"${name}"`);

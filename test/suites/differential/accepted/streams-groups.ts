@@ -1,4 +1,5 @@
 /** The accepted differences that concern streams groups. */
+import { isDeepStrictEqual } from 'node:util';
 import type { Message } from '../../../support/tcp-client.ts';
 import { valuesAt } from '../step.ts';
 import { type Accepted, type Exchange, earlier, requested, type Scene } from './entry.ts';
@@ -6,6 +7,7 @@ import { type Accepted, type Exchange, earlier, requested, type Scene } from './
 const [SHUTDOWN_APPLICATION, STATIC_LEAVE_EPOCH] = [4, -2];
 /** A source topic is missing, or a topic has the wrong number of partitions. */
 const UNUSABLE_TOPICS: readonly unknown[] = [1, 2];
+const TASK_KINDS = ['activeTasks', 'standbyTasks', 'warmupTasks'];
 
 function groupOf(scene: Scene): unknown {
   return scene.difference.parents[1]?.kafka['groupId'] ?? requested(scene, 'groupId')[0];
@@ -27,6 +29,34 @@ function presentHeartbeats(scene: Scene): Exchange[] {
     ),
   );
   return heartbeats(scene, 'NONE').filter(({ index }) => index > (deletion?.index ?? -1));
+}
+
+/** Returns the tasks of these kinds, each in the form `activeTasks 0_1`. */
+function tasksIn(message: Message | undefined, kinds: readonly string[] = TASK_KINDS): string[] {
+  return kinds
+    .flatMap((kind) =>
+      (valuesAt(message, kind) as Message[]).flatMap((it) =>
+        valuesAt(it, 'partitions').map((index) => `${kind} ${it?.['subtopologyId']}_${index}`),
+      ),
+    )
+    .sort();
+}
+
+/** Returns whether Odradek repeats Kafka's last assignment to a member that has reported other tasks. */
+function isResent(scene: Scene): boolean {
+  const { step, kafka, odradek } = scene.exchange;
+  const assignments = heartbeats(scene, 'NONE').filter((it) => it.kafka['activeTasks'] !== null);
+  const ofMember = assignments.findLast((it) => it.kafka['memberId'] === kafka['memberId']);
+  const ofClient = assignments.findLast((it) => it.step.actor === step.actor);
+  // A reference stands for the tasks that the client has last received.
+  const reported = TASK_KINDS.flatMap((kind) =>
+    tasksIn(typeof step.request[kind] === 'string' ? ofClient?.kafka : step.request, [kind]),
+  );
+  return (
+    TASK_KINDS.every((kind) => step.request[kind]) &&
+    isDeepStrictEqual(tasksIn(odradek), tasksIn(ofMember?.kafka)) &&
+    !isDeepStrictEqual(tasksIn(odradek), reported.sort())
+  );
 }
 
 function isListOrNothing(value: unknown): boolean {
@@ -106,10 +136,10 @@ export const STREAMS_DIFFERENCES: readonly Accepted[] = [
     reason: 'Odradek resends the tasks of a member that reports other ones.',
     manual: 'The response that assigned tasks to a streams group member is lost',
     apis: ['StreamsGroupHeartbeat'],
-    paths: ['activeTasks', 'standbyTasks', 'warmupTasks'],
+    paths: TASK_KINDS,
     values: ({ difference }) => difference.kafka === null && Array.isArray(difference.odradek),
     when: (scene) =>
-      Array.isArray(scene.exchange.step.request['activeTasks']) &&
+      isResent(scene) &&
       scene.exchange.kafka['memberEpoch'] === scene.exchange.odradek['memberEpoch'],
     endsSequence: true,
   },
@@ -120,9 +150,7 @@ export const STREAMS_DIFFERENCES: readonly Accepted[] = [
     manual: 'the instance id of a running member',
     apis: ['StreamsGroupHeartbeat'],
     paths: [
-      'activeTasks',
-      'standbyTasks',
-      'warmupTasks',
+      ...TASK_KINDS,
       'memberEpoch',
       'endpointInformationEpoch',
       ...['', '.activePartitions', '.standbyPartitions'].map(

@@ -252,8 +252,38 @@ export class Deployment {
           .errorCode;
       });
     }
-    if (this.hasShareGroups)
-      await this.until('the share states', () => this.hasLoadedShareStates(), 50);
+    if (!this.hasShareGroups) return;
+    await this.until('the share states', () => this.hasLoadedShareStates(), 50);
+    await Promise.all(this.nodeIds.map((id) => this.shareCoordinatorReached(id)));
+  }
+
+  /**
+   * A node's first ShareFetch loads classes and connects to the share coordinator, which can outlast the wait of a sequence's
+   * fetch. The probes' group has no state, and the error that says so shows that the coordinator has responded.
+   */
+  private async shareCoordinatorReached(nodeId: number): Promise<void> {
+    const names = [
+      GROUP_METADATA_TOPIC_NAME,
+      TRANSACTION_STATE_TOPIC_NAME,
+      SHARE_GROUP_STATE_TOPIC_NAME,
+    ];
+    await this.until('a ShareFetch', async () => {
+      const listed = await this.probes.request(nodeId, 'Metadata', 12, {
+        topics: names.map((name) => ({ name })),
+      });
+      const led = listed.topics.find(({ partitions }) => partitions[0]?.leaderId === nodeId);
+      if (led === undefined) return true;
+      const { responses } = await this.probes.request(nodeId, 'ShareFetch', 1, {
+        groupId: PROBE,
+        memberId: PROBE,
+        maxWaitMs: 200,
+        minBytes: 1,
+        maxRecords: 1,
+        batchSize: 1,
+        topics: [{ topicId: led.topicId, partitions: [{ partitionIndex: 0 }] }],
+      });
+      return responses[0]?.partitions[0]?.errorCode === ErrorCode.UNKNOWN_SERVER_ERROR;
+    });
   }
 
   private async hasLoadedShareStates(): Promise<boolean> {

@@ -1,0 +1,241 @@
+/** The accepted differences in the requests of share sessions. */
+import type { ApiName } from '../../../simulator/messages.ts';
+import type { Message } from '../../../support/tcp-client.ts';
+import { valuesAt } from '../step.ts';
+import { type Accepted, type Exchange, earlier, type Scene } from './entry.ts';
+import { lowWatermarks, mayHaveRolled } from './records.ts';
+import {
+  acquiredOffsets,
+  areStructs,
+  CRASH,
+  FETCHED_PATHS,
+  firstAcquired,
+  groupOf,
+  hasAltered,
+  hasDeletedGroup,
+  structsAt,
+} from './share-history.ts';
+
+const READING_APIS: readonly ApiName[] = ['ShareFetch', 'ShareAcknowledge'];
+
+function hasChangedOffsets(exchange: Exchange, groupId: unknown): boolean {
+  const { step, kafka } = exchange;
+  if (step.api !== 'DeleteShareGroupOffsets')
+    return hasAltered(exchange, groupId) || hasDeletedGroup(exchange, groupId);
+  const codes = valuesAt(kafka, 'responses.errorCode');
+  return step.request['groupId'] === groupId && codes.includes('NONE');
+}
+
+/** Returns whether the group's offsets were altered or deleted while one of its share sessions was open. */
+function hasOutlivedOffsets(scene: Scene): boolean {
+  const groupId = groupOf(scene);
+  const open = new Set<unknown>();
+  return scene.history.some((exchange) => {
+    const { api, request } = exchange.step;
+    if (READING_APIS.includes(api) && request['groupId'] === groupId) {
+      if (exchange.kafka['errorCode'] !== 'NONE') return false;
+      if (request['shareSessionEpoch'] === -1) open.delete(request['memberId']);
+      else open.add(request['memberId']);
+    }
+    return open.size > 0 && hasChangedOffsets(exchange, groupId);
+  });
+}
+
+function isBeginning(part: readonly string[], all: readonly string[]): boolean {
+  return part.length > 0 && part.length < all.length && part.every((it, i) => it === all[i]);
+}
+
+/** Returns whether Odradek's records are a beginning of Kafka's, which an earlier request may have read from disk. */
+function endsWithCachedRead(scene: Scene): boolean {
+  const { kafka, odradek } = scene.exchange;
+  // Each restart raises the leader epoch.
+  const epochs = valuesAt(kafka, 'responses.partitions.records.leaderEpoch').map(Number);
+  const read = earlier(scene, 'ShareFetch', 'Fetch', 'ListOffsets').find(
+    ({ index }) => index > scene.restartIndex,
+  );
+  return (
+    isBeginning(acquiredOffsets(odradek), acquiredOffsets(kafka)) &&
+    scene.restartIndex >= 0 &&
+    epochs[0]! < epochs.at(-1)! &&
+    read !== undefined &&
+    earlier(scene, 'Produce', 'EndTxn').some(({ index }) => index > read.index)
+  );
+}
+
+/** Returns whether Kafka's records begin below a log start offset, and Odradek's with the first of the others. */
+function differsByDeletedRecords(scene: Scene): boolean {
+  const { kafka, odradek } = scene.exchange;
+  const startOffset = firstAcquired(odradek);
+  const isKept = (it: string): boolean => Number.parseInt(it, 10) >= startOffset;
+  const own = acquiredOffsets(odradek);
+  // The deleted records count towards Kafka's limit.
+  return (
+    firstAcquired(kafka) < startOffset &&
+    lowWatermarks(scene).includes(startOffset) &&
+    valuesAt(kafka, 'responses.partitions.records.baseOffset')[0] ===
+      valuesAt(odradek, 'responses.partitions.records.baseOffset')[0] &&
+    acquiredOffsets(kafka)
+      .filter(isKept)
+      .every((it, i) => it === own[i])
+  );
+}
+
+/** An id such as `~a#2` belongs to the second topic of that name. */
+function wasDeleted(scene: Scene, topicId: unknown): boolean {
+  const [name, incarnation] = String(topicId).split('#');
+  const deletions = earlier(scene, 'DeleteTopics')
+    .flatMap(({ kafka }) => structsAt(kafka, 'responses'))
+    .filter((it) => it['errorCode'] === 'NONE' && it['name'] === name);
+  return deletions.length >= Number(incarnation);
+}
+
+/** Returns the topic ids of the request and, for a ShareFetch, those of its client's session. */
+function checkedTopicIds(scene: Scene): unknown[] {
+  const { exchange, restartIndex } = scene;
+  const { api, actor } = exchange.step;
+  const own = earlier(scene, ...READING_APIS).filter(
+    ({ step, index, kafka }) =>
+      step.actor === actor && index > restartIndex && kafka['errorCode'] === 'NONE',
+  );
+  const closedAt = own.findLastIndex(({ step }) => step.request['shareSessionEpoch'] === -1);
+  const session = api === 'ShareFetch' ? own.slice(closedAt + 1) : [];
+  return [...session, exchange].flatMap(({ odradek }) => valuesAt(odradek, 'responses.topicId'));
+}
+
+/** Returns the partitions of the element that only Odradek's ShareFetch response has. */
+function surplusPartitions({ difference: { path, kafka, odradek } }: Scene): Message[] {
+  if (kafka !== undefined || typeof odradek !== 'object') return [];
+  return path === 'responses' ? structsAt(odradek as Message, 'partitions') : [odradek as Message];
+}
+
+function partitionsOfOneSide(scene: Scene): Message[] {
+  const { kafka, odradek } = scene.difference;
+  const swapped = { ...scene, difference: { ...scene.difference, kafka: odradek, odradek: kafka } };
+  return [...surplusPartitions(scene), ...surplusPartitions(swapped)];
+}
+
+export const SHARE_SESSION_DIFFERENCES: readonly Accepted[] = [
+  {
+    name: 'share-fetch-over-a-segment-roll',
+    reason: 'Kafka acquires the records of one segment at a time.',
+    manual: 'A Fetch reaches the end of a segment',
+    apis: ['ShareFetch'],
+    paths: FETCHED_PATHS,
+    values: areStructs,
+    when: (scene) => {
+      const { kafka, odradek } = scene.exchange;
+      return isBeginning(acquiredOffsets(kafka), acquiredOffsets(odradek)) && mayHaveRolled(scene);
+    },
+    endsSequence: true,
+  },
+  {
+    name: 'share-fetch-over-a-restart',
+    reason:
+      'Odradek ends a response with the records that an earlier request has read from disk, and leaves the newer ones for the next fetch.',
+    manual: 'A ShareFetch reads records from before and after a restart',
+    apis: ['ShareFetch'],
+    paths: FETCHED_PATHS,
+    values: areStructs,
+    when: endsWithCachedRead,
+    endsSequence: true,
+  },
+  {
+    name: 'share-deleted-part-of-batch',
+    reason:
+      'Kafka acquires the deleted records of the batch that contains the log start offset. Odradek delivers no deleted record.',
+    manual: 'A share group reaches a batch whose first records were deleted',
+    apis: ['ShareFetch'],
+    paths: FETCHED_PATHS,
+    values: areStructs,
+    when: differsByDeletedRecords,
+    endsSequence: true,
+  },
+  {
+    name: 'share-topic-recreated',
+    reason: 'Kafka crashes when a share session reads a topic that has been recreated.',
+    manual: "A share session's topic is recreated",
+    apis: ['ShareFetch'],
+    paths: ['responses.partitions.errorCode', 'responses'],
+    // The crash may come after the response, if another partition has records.
+    values: (scene) =>
+      scene.difference.kafka === CRASH
+        ? scene.difference.odradek === 'UNKNOWN_TOPIC_OR_PARTITION'
+        : surplusPartitions(scene).some((it) => it['errorCode'] === 'UNKNOWN_TOPIC_OR_PARTITION'),
+    when: (scene) => {
+      const topic = scene.difference.parents[1]?.odradek ?? scene.difference.odradek;
+      return wasDeleted(scene, valuesAt(topic, 'topicId')[0]);
+    },
+  },
+  {
+    name: 'share-partition-without-news',
+    reason:
+      'Odradek lists a new partition of a session once, even without records. Kafka does so only when it has read it.',
+    apis: ['ShareFetch'],
+    paths: ['responses', 'responses.partitions'],
+    values: (scene) => partitionsOfOneSide(scene).length > 0,
+    when: (scene) =>
+      partitionsOfOneSide(scene).every(
+        (it) =>
+          it['errorCode'] === 'NONE' &&
+          it['acknowledgeErrorCode'] === 'NONE' &&
+          valuesAt(it, 'records').length === 0,
+      ),
+  },
+  {
+    name: 'share-unknown-topic-with-authorizer',
+    reason: 'Kafka crashes when its authorizer checks a topic id that has no name.',
+    manual: 'an unknown topic id',
+    apis: READING_APIS,
+    paths: ['errorCode'],
+    values: [[CRASH, 'NONE']],
+    when: (scene) =>
+      scene.setup.hasAuthorizer &&
+      checkedTopicIds(scene).some((it) => it === 'unknown' || wasDeleted(scene, it)),
+    endsSequence: true,
+  },
+  {
+    name: 'share-acknowledge-past-the-end',
+    reason:
+      'Kafka crashes on a range from a completed offset to one that was never delivered, if no record is in flight.',
+    apis: READING_APIS,
+    paths: ['errorCode'],
+    values: [[CRASH, 'NONE']],
+    when: (scene) =>
+      ['errorMessage', 'acknowledgeErrorMessage']
+        .flatMap((field) => valuesAt(scene.exchange.odradek, `responses.partitions.${field}`))
+        .includes('No record of the partition is in flight.'),
+    endsSequence: true,
+  },
+  {
+    name: 'share-session-outlives-offsets',
+    reason:
+      "A consumer closes its session before it leaves. If it does not, and the group's offsets are changed, the brokers' epochs fence different writes.",
+    apis: READING_APIS,
+    paths: [
+      'responses.partitions.errorCode',
+      'responses.partitions.acknowledgeErrorCode',
+      'nodeEndpoints',
+    ],
+    values: (scene) => {
+      const { path, kafka, odradek } = scene.difference;
+      if (path === 'nodeEndpoints') return areStructs(scene);
+      return [kafka, odradek].sort().join() === 'NONE,NOT_LEADER_OR_FOLLOWER';
+    },
+    when: hasOutlivedOffsets,
+    endsSequence: true,
+  },
+  {
+    name: 'share-fetch-outlives-offsets',
+    reason:
+      'Once an acknowledgement of such a session is fenced, Odradek reads from the new offsets. In that request, Kafka still reads from the former ones.',
+    apis: ['ShareFetch'],
+    paths: FETCHED_PATHS,
+    values: areStructs,
+    when: (scene) =>
+      hasOutlivedOffsets(scene) &&
+      valuesAt(scene.exchange.odradek, 'responses.partitions.acknowledgeErrorCode').includes(
+        'NOT_LEADER_OR_FOLLOWER',
+      ),
+    endsSequence: true,
+  },
+];
