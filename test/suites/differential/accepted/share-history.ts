@@ -3,7 +3,7 @@ import type { Message } from '../../../support/tcp-client.ts';
 import { valuesAt } from '../step.ts';
 import { type Exchange, requested, type Scene } from './entry.ts';
 
-export const FETCHED_PATHS = [
+export const FETCHED_PATHS: readonly string[] = [
   'responses',
   'responses.partitions',
   'responses.partitions.acquiredRecords',

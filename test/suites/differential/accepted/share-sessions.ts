@@ -26,11 +26,11 @@ function hasChangedOffsets(exchange: Exchange, groupId: unknown): boolean {
   return step.request['groupId'] === groupId && codes.includes('NONE');
 }
 
-/** Returns whether the group's offsets were altered or deleted while one of its share sessions was open. */
-function hasOutlivedOffsets(scene: Scene): boolean {
+/** Returns the first exchange that altered or deleted the group's offsets while one of its share sessions was open. */
+function findOutlivedChange(scene: Scene): Exchange | undefined {
   const groupId = groupOf(scene);
   const open = new Set<unknown>();
-  return scene.history.some((exchange) => {
+  return scene.history.find((exchange) => {
     const { api, request } = exchange.step;
     if (READING_APIS.includes(api) && request['groupId'] === groupId) {
       if (exchange.kafka['errorCode'] !== 'NONE') return false;
@@ -39,6 +39,18 @@ function hasOutlivedOffsets(scene: Scene): boolean {
     }
     return open.size > 0 && hasChangedOffsets(exchange, groupId);
   });
+}
+
+/** Returns whether a write may have been fenced since that change. No response shows the write that closes a session. */
+function hasWrittenStaleState(scene: Scene): boolean {
+  const change = findOutlivedChange(scene);
+  if (change === undefined) return false;
+  const isClosing = ({ index, step }: Exchange): boolean =>
+    index > change.index &&
+    step.request['groupId'] === groupOf(scene) &&
+    step.request['shareSessionEpoch'] === -1;
+  const codes = valuesAt(scene.exchange.odradek, 'responses.partitions.acknowledgeErrorCode');
+  return codes.includes('NOT_LEADER_OR_FOLLOWER') || scene.history.some(isClosing);
 }
 
 function isBeginning(part: readonly string[], all: readonly string[]): boolean {
@@ -221,21 +233,17 @@ export const SHARE_SESSION_DIFFERENCES: readonly Accepted[] = [
       if (path === 'nodeEndpoints') return areStructs(scene);
       return [kafka, odradek].sort().join() === 'NONE,NOT_LEADER_OR_FOLLOWER';
     },
-    when: hasOutlivedOffsets,
+    when: (scene) => findOutlivedChange(scene) !== undefined,
     endsSequence: true,
   },
   {
     name: 'share-fetch-outlives-offsets',
     reason:
-      'Once an acknowledgement of such a session is fenced, Odradek reads from the new offsets. In that request, Kafka still reads from the former ones.',
+      'Once a write of such a session is fenced, Odradek reads from the new offsets, while Kafka still reads from the former ones.',
     apis: ['ShareFetch'],
     paths: FETCHED_PATHS,
     values: areStructs,
-    when: (scene) =>
-      hasOutlivedOffsets(scene) &&
-      valuesAt(scene.exchange.odradek, 'responses.partitions.acknowledgeErrorCode').includes(
-        'NOT_LEADER_OR_FOLLOWER',
-      ),
+    when: hasWrittenStaleState,
     endsSequence: true,
   },
 ];
