@@ -212,7 +212,7 @@ function requestedPartitions(
   return asked;
 }
 
-/** Keeps only the last entry of a partition that is listed twice. Sorted requests take a fast path. */
+/** A partition that is listed twice keeps its first position and its last entry. Sorted requests take a fast path. */
 function withoutDuplicates(asked: FetchPartition[]): FetchPartition[] {
   let isOrdered = true;
   for (let i = 1; i < asked.length && isOrdered; i++) {
@@ -225,7 +225,8 @@ function withoutDuplicates(asked: FetchPartition[]): FetchPartition[] {
   if (isOrdered) return asked;
   const partitions = new SessionPartitions();
   for (const partition of asked) partitions.add(partition);
-  return partitions.size === asked.length ? asked : [...partitions.values()];
+  if (partitions.size === asked.length) return asked;
+  return [...new Set(asked.map((it) => partitions.find(it.topic, it.topicId, it.partitionIndex)!))];
 }
 
 function updateSession(
