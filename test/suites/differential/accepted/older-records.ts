@@ -2,8 +2,17 @@
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import type { Message } from '../../../support/tcp-client.ts';
 import { isMessage, valuesAt } from '../step.ts';
-import { type Accepted, earlier, isOlderRelease, parent, requested, type Scene } from './entry.ts';
+import {
+  type Accepted,
+  type Exchange,
+  earlier,
+  isOlderRelease,
+  parent,
+  requested,
+  type Scene,
+} from './entry.ts';
 import { BATCHES, lowWatermarks } from './records.ts';
+import { hasStoredForgedEpoch } from './transactions.ts';
 
 /** Returns whether the request names a partition twice. */
 function repeatsPartition(scene: Scene): boolean {
@@ -70,6 +79,17 @@ function asksForLaterTimestamp(scene: Scene): boolean {
   );
 }
 
+/** Returns whether the producer sends a batch outside a transaction, after one within that had an earlier epoch. */
+function followsFencedBatch(scene: Scene): boolean {
+  const isFenced = ({ step, odradek }: Exchange): boolean =>
+    valuesAt(step.request, `${BATCHES}.transactional`).includes(true) &&
+    /INVALID_PRODUCER_EPOCH|connection closed/.test(JSON.stringify(odradek));
+  return (
+    requested(scene, `${BATCHES}.transactional`).includes(false) &&
+    earlier(scene, 'Produce').some(isFenced)
+  );
+}
+
 export const OLDER_RECORD_DIFFERENCES: readonly Accepted[] = [
   {
     name: '3.9-repeated-partition',
@@ -100,7 +120,8 @@ export const OLDER_RECORD_DIFFERENCES: readonly Accepted[] = [
         return odradek === 'INVALID_PRODUCER_EPOCH' && EARLIER_ERRORS.includes(String(kafka));
       return odradek === -1 && [0, ...lowWatermarks(scene)].includes(kafka);
     },
-    when: (scene) => isOlderRelease(scene) && mayContinueTransaction(scene),
+    when: (scene) =>
+      isOlderRelease(scene) && (mayContinueTransaction(scene) || hasStoredForgedEpoch(scene)),
   },
   {
     name: '3.9-forged-epoch',
@@ -113,6 +134,19 @@ export const OLDER_RECORD_DIFFERENCES: readonly Accepted[] = [
       ['connection kept', 'connection closed'],
     ],
     when: (scene) => isOlderRelease(scene) && hasLaterEpoch(scene) && mayContinueTransaction(scene),
+    endsSequence: true,
+  },
+  {
+    name: '3.9-sequence-after-fenced-batch',
+    reason:
+      "Kafka 3.9 remembers the sequence number of a fenced batch until the next transaction's first batch. No client sends a batch outside a transaction in between.",
+    apis: ['Produce'],
+    paths: ['responses.partitionResponses.errorCode', 'outcome'],
+    values: [
+      ['OUT_OF_ORDER_SEQUENCE_NUMBER', 'NONE'],
+      ['connection closed', 'connection kept'],
+    ],
+    when: (scene) => isOlderRelease(scene) && followsFencedBatch(scene),
     endsSequence: true,
   },
   {

@@ -9,6 +9,7 @@ import { isMessage, valuesAt } from '../step.ts';
 import { type Accepted, earlier, parent, requested, type Scene } from './entry.ts';
 
 export const BATCHES = 'topicData.partitionData.records.batch';
+export const READ_COMMITTED = 1;
 const FIRST_PRODUCE_WITH_ZSTD = 7;
 
 export function lowWatermarks(scene: Scene): unknown[] {
@@ -89,6 +90,23 @@ export const RECORD_DIFFERENCES: readonly Accepted[] = [
     paths: ['responses.partitions.records', 'responses.partitions.abortedTransactions'],
     values: (scene) => isBeyondRecords(scene, 'odradek'),
     when: (scene) => isBeginning(scene) && mayHaveRolled(scene),
+  },
+  {
+    name: 'fetch-before-segment-check',
+    reason:
+      "Odradek reports one partition's error at once, without waiting for the check of another's transactions after a restart. The next fetch has their records.",
+    manual: 'has an error for one partition, and is the first to read',
+    apis: ['Fetch'],
+    paths: ['responses.partitions.records', 'responses.partitions.abortedTransactions'],
+    values: (scene) => isBeyondRecords(scene, 'kafka'),
+    when: (scene) =>
+      scene.restartIndex >= 0 &&
+      requested(scene, 'isolationLevel').includes(READ_COMMITTED) &&
+      valuesAt(parent(scene).odradek, 'records').length === 0 &&
+      valuesAt(scene.exchange.odradek, 'responses.partitions.errorCode').some(
+        (it) => it !== 'NONE',
+      ),
+    endsSequence: true,
   },
   {
     name: 'aborted-beyond-the-records',

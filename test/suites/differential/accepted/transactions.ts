@@ -3,11 +3,11 @@ import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { LATEST_TIMESTAMP } from '../../../../src/protocol/list-offsets-timestamps.ts';
 import type { Message } from '../../../support/tcp-client.ts';
 import { CONNECTION_CLOSED } from '../peers/peer.ts';
-import { valuesAt } from '../step.ts';
+import { isMessage, valuesAt } from '../step.ts';
 import { type Accepted, type Exchange, earlier, parent, requested, type Scene } from './entry.ts';
-import { BATCHES, lowWatermarks } from './records.ts';
+import { BATCHES, lowWatermarks, READ_COMMITTED } from './records.ts';
 
-const READ_COMMITTED = 1;
+const MARKER_BYTES = 78;
 
 function transactionalIdOf(scene: Scene, { step, index }: Exchange): unknown {
   const id = step.request['transactionalId'];
@@ -42,7 +42,7 @@ function forgedBatches(scene: Scene): Message[] {
 }
 
 /** Only a marker or a batch outside a transaction reaches a log without the coordinator's verification. */
-function hasStoredForgedEpoch(scene: Scene): boolean {
+export function hasStoredForgedEpoch(scene: Scene): boolean {
   const markerEpochs = earlier(scene, 'WriteTxnMarkers').flatMap(({ step }) =>
     valuesAt(step.request, 'markers.producerEpoch'),
   );
@@ -53,7 +53,14 @@ function hasStoredForgedEpoch(scene: Scene): boolean {
 }
 
 /** Returns whether Kafka shows a prepared transaction, and Odradek a later state. */
-function isStillPrepared({ difference: { kafka, odradek } }: Scene): boolean {
+function isStillPrepared(scene: Scene): boolean {
+  const { kafka, odradek, path } = scene.difference;
+  if (path.endsWith('.topics'))
+    return (
+      isMessage(kafka) &&
+      odradek === undefined &&
+      String(parent(scene).kafka['transactionState']).startsWith('Prepare')
+    );
   // Produce reports CONCURRENT_TRANSACTIONS to older producers as NOT_ENOUGH_REPLICAS.
   if (kafka === 'CONCURRENT_TRANSACTIONS' || kafka === 'NOT_ENOUGH_REPLICAS')
     return String(odradek) in ErrorCode;
@@ -62,6 +69,41 @@ function isStillPrepared({ difference: { kafka, odradek } }: Scene): boolean {
     String(kafka).startsWith('Prepare') && odradek === String(kafka).replace('Prepare', 'Complete')
   );
 }
+
+/** Returns whether the sequence has asked for a limit of batches or segments that no marker meets. */
+function hasLimitBelowMarker({ history }: Scene): boolean {
+  const configs = history.flatMap(({ step }) =>
+    ['topics.configs', 'resources.configs'].flatMap((path) => valuesAt(step.request, path)),
+  );
+  return (configs as Message[]).some(
+    ({ name, value }) =>
+      /^(max\.message|message\.max|segment)\.bytes$/.test(String(name)) &&
+      Number.parseInt(String(value), 10) < MARKER_BYTES,
+  );
+}
+
+/** The requests that show whether a transaction is still prepared. */
+const STATE_OF_TRANSACTION = {
+  apis: [
+    'InitProducerId',
+    'AddPartitionsToTxn',
+    'AddOffsetsToTxn',
+    'TxnOffsetCommit',
+    'EndTxn',
+    'Produce',
+    'DescribeTransactions',
+    'ListTransactions',
+  ],
+  paths: [
+    'outcome',
+    'errorCode',
+    'resultsByTopicV3AndBelow.resultsByPartition.partitionErrorCode',
+    'topics.partitions.errorCode',
+    'responses.partitionResponses.errorCode',
+    'transactionStates.transactionState',
+    'transactionStates.topics',
+  ],
+} as const;
 
 export const TRANSACTION_DIFFERENCES: readonly Accepted[] = [
   {
@@ -100,26 +142,26 @@ export const TRANSACTION_DIFFERENCES: readonly Accepted[] = [
     reason:
       "Kafka leaves a transaction prepared for ever if a partition rejects its marker's epoch. Odradek completes it.",
     manual: 'A partition rejects a marker with INVALID_PRODUCER_EPOCH',
-    apis: [
-      'InitProducerId',
-      'AddPartitionsToTxn',
-      'AddOffsetsToTxn',
-      'TxnOffsetCommit',
-      'EndTxn',
-      'Produce',
-      'DescribeTransactions',
-      'ListTransactions',
-    ],
-    paths: [
-      'outcome',
-      'errorCode',
-      'resultsByTopicV3AndBelow.resultsByPartition.partitionErrorCode',
-      'topics.partitions.errorCode',
-      'responses.partitionResponses.errorCode',
-      'transactionStates.transactionState',
-    ],
+    ...STATE_OF_TRANSACTION,
     values: isStillPrepared,
     when: hasStoredForgedEpoch,
+    endsSequence: true,
+  },
+  {
+    name: 'marker-above-size-limit',
+    reason:
+      "Kafka applies a topic's size limits to markers, so a limit below 78 bytes keeps its transactions from ever ending. Odradek writes the marker.",
+    manual: 'is below the 78 bytes of a transaction marker',
+    apis: [...STATE_OF_TRANSACTION.apis, 'WriteTxnMarkers'],
+    paths: [...STATE_OF_TRANSACTION.paths, 'markers.topics.partitions.errorCode'],
+    values: (scene) => {
+      if (scene.exchange.step.api !== 'WriteTxnMarkers') return isStillPrepared(scene);
+      const { kafka, odradek } = scene.difference;
+      return (
+        /^(MESSAGE|RECORD_LIST)_TOO_LARGE$/.test(String(kafka)) && String(odradek) in ErrorCode
+      );
+    },
+    when: hasLimitBelowMarker,
     endsSequence: true,
   },
   {
