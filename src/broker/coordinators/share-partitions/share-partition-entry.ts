@@ -43,6 +43,8 @@ export class SharePartitionEntry {
   isStoringStart = false;
   /** The bytes per offset in the last read, or 0 before the first. It predicts the size of the next read. */
   bytesPerOffset = 0;
+  /** The members that held deleted records when the start offset passed them, if that start offset is not persisted yet. */
+  readonly passedMemberIds: Set<string> = new Set();
   private stateEpoch: number;
   /** The partition's leader epoch at the last check. */
   private seenLeaderEpoch: number;

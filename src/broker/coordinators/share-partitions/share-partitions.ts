@@ -250,6 +250,9 @@ export class SharePartitions implements Coordinator, DeadLetterOwner {
       if (entry.state !== null) {
         const freed = releaseMember(entry.state, this.settingsOf(groupId), memberId);
         this.afterFreed(entry, freed);
+        // As in Kafka, the release of deleted records persists the start offset that has passed them.
+        if (entry.passedMemberIds.has(memberId))
+          this.write(entry, entry.writeCall([]), null, NO_TICKET);
       }
       entry.isLeft = isOver;
       this.forgetWhenLeft(entry);
@@ -319,15 +322,18 @@ export class SharePartitions implements Coordinator, DeadLetterOwner {
    * deleted. Returns whether it did.
    */
   followLog(
-    { state, groupId, partition }: SharePartitionEntry,
+    { state, groupId, partition, passedMemberIds }: SharePartitionEntry,
     withheld?: readonly OffsetRange[],
   ): boolean {
     if (state === null || partition.log === null) return false;
     const { logStartOffset } = partition.log;
     if (state.startOffset >= logStartOffset) return false;
     const offset = fetchOffset(state, this.settingsOf(groupId), withheld) ?? state.startOffset;
-    if (offset < logStartOffset) moveStart(state, logStartOffset);
-    return offset < logStartOffset && state.startOffset >= logStartOffset;
+    if (offset >= logStartOffset) return false;
+    for (const { firstOffset, memberId } of state.runs)
+      if (firstOffset < logStartOffset && memberId !== '') passedMemberIds.add(memberId);
+    moveStart(state, logStartOffset);
+    return state.startOffset >= logStartOffset;
   }
 
   private load(entry: SharePartitionEntry, result: ShareStateResult, isNew: boolean): void {
@@ -381,6 +387,7 @@ export class SharePartitions implements Coordinator, DeadLetterOwner {
     ticket: number,
   ): void {
     entry.writesInFlight++;
+    entry.passedMemberIds.clear();
     const followUp = { kind: 'sharePartitionWritten', entry, transitionId, ticket } as const;
     this.shareState.submit(this.tickets.open(ticket, followUp), call);
   }
