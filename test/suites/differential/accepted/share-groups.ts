@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Message } from '../../../support/tcp-client.ts';
 import { valuesAt } from '../step.ts';
 import { type Accepted, type Exchange, earlier, parent, requested, type Scene } from './entry.ts';
+import { lowWatermarks } from './records.ts';
 import { SHARE_ASSIGNMENT_DIFFERENCES } from './share-assignments.ts';
 import {
   acquiredOffsets,
@@ -50,6 +51,10 @@ function mayHaveLostStart(scene: Scene): boolean {
 
 function isOffset(value: unknown): boolean {
   return typeof value === 'number' && value >= 0 && value < OFFSET_MAX;
+}
+
+function passesKafkasStart({ difference: { kafka, odradek } }: Scene): boolean {
+  return isOffset(kafka) && isOffset(odradek) && Number(kafka) < Number(odradek);
 }
 
 /** Returns the topics of the group's earlier successful AlterShareGroupOffsets responses. */
@@ -252,8 +257,7 @@ const OFFSET_DIFFERENCES: readonly Accepted[] = [
     manual: 'A share group with `read_committed` meets aborted records',
     apis: ['DescribeShareGroupOffsets'],
     paths: ['groups.topics.partitions.startOffset'],
-    values: ({ difference: { kafka, odradek } }) =>
-      isOffset(kafka) && isOffset(odradek) && Number(kafka) < Number(odradek),
+    values: passesKafkasStart,
     when: (scene) =>
       parent(scene).kafka['lag'] === parent(scene).odradek['lag'] &&
       earlier(scene, 'EndTxn').some(({ step }) => step.request['committed'] === false),
@@ -265,12 +269,28 @@ const OFFSET_DIFFERENCES: readonly Accepted[] = [
     manual: 'A share consumer closes while it holds records at their delivery limit',
     apis: ['DescribeShareGroupOffsets'],
     paths: ['groups.topics.partitions.startOffset'],
-    values: ({ difference: { kafka, odradek } }) =>
-      isOffset(kafka) && isOffset(odradek) && Number(kafka) < Number(odradek),
+    values: passesKafkasStart,
     when: (scene) =>
       parent(scene).kafka['lag'] === parent(scene).odradek['lag'] &&
       endIndexOfSessions(scene) >= 0 &&
       hasReachedLimit(scene, parent(scene).kafka['startOffset']),
+  },
+  {
+    name: 'share-start-held-by-deleted-record',
+    reason:
+      "Kafka's start offset stays at the log start offset while a member holds a deleted record. The lag is the same.",
+    manual: 'A share consumer holds a record that has been deleted',
+    apis: ['DescribeShareGroupOffsets'],
+    paths: ['groups.topics.partitions.startOffset'],
+    values: passesKafkasStart,
+    when: (scene) => {
+      const { startOffset, lag } = parent(scene).kafka;
+      return (
+        lag === parent(scene).odradek['lag'] &&
+        lowWatermarks(scene).includes(startOffset) &&
+        earlier(scene, 'ShareFetch').some(({ kafka }) => firstAcquired(kafka) < Number(startOffset))
+      );
+    },
   },
   {
     name: 'share-offsets-incomplete-request',

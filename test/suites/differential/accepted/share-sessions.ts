@@ -206,6 +206,15 @@ export const SHARE_SESSION_DIFFERENCES: readonly Accepted[] = [
     endsSequence: true,
   },
   {
+    name: 'share-empty-group-id-in-cluster',
+    reason:
+      "Another node's share coordinator returns no result for an empty group id. Kafka then crashes, and Odradek counts it as unavailable.",
+    apis: ['ShareFetch'],
+    paths: ['responses.partitions.errorCode'],
+    values: [[CRASH, 'COORDINATOR_NOT_AVAILABLE']],
+    when: ({ setup, exchange }) => setup.nodeCount > 1 && exchange.step.request['groupId'] === '',
+  },
+  {
     name: 'share-acknowledge-past-the-end',
     reason:
       'Kafka crashes on a range from a completed offset to one that was never delivered, if no record is in flight.',
