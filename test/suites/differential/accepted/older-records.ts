@@ -47,6 +47,15 @@ function mayContinueTransaction(scene: Scene): boolean {
   );
 }
 
+/** Returns whether Kafka's coordinator has refused the transactional id, while a marker may have told the log a later epoch. */
+function hasWrongIdAfterMarker(scene: Scene): boolean {
+  const causes = earlier(scene, 'AddOffsetsToTxn', 'AddPartitionsToTxn', 'WriteTxnMarkers');
+  return (
+    causes.length > 0 &&
+    /^INVALID_(REQUEST|PRODUCER_ID_MAPPING)$/.test(String(scene.difference.kafka))
+  );
+}
+
 function isEmpty(transaction: unknown): boolean {
   return valuesAt(transaction, 'transactionState').includes('Empty');
 }
@@ -121,7 +130,10 @@ export const OLDER_RECORD_DIFFERENCES: readonly Accepted[] = [
       return odradek === -1 && [0, ...lowWatermarks(scene)].includes(kafka);
     },
     when: (scene) =>
-      isOlderRelease(scene) && (mayContinueTransaction(scene) || hasStoredForgedEpoch(scene)),
+      isOlderRelease(scene) &&
+      (mayContinueTransaction(scene) ||
+        hasStoredForgedEpoch(scene) ||
+        hasWrongIdAfterMarker(scene)),
   },
   {
     name: '3.9-forged-epoch',
