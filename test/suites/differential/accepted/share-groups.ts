@@ -14,12 +14,11 @@ import {
   groupOf,
   hasAltered,
   hasDeletedGroup,
+  isOffset,
   structsAt,
 } from './share-history.ts';
 import { SHARE_SESSION_DIFFERENCES } from './share-sessions.ts';
 
-/** No generated partition has this many records. */
-const OFFSET_MAX = 200;
 const DEFAULT_DELIVERY_LIMIT = 5;
 
 /** Returns how often the offsets of the group's present incarnation were altered. */
@@ -47,10 +46,6 @@ function fetchesAtMovingStart(scene: Scene): Exchange[] {
 function mayHaveLostStart(scene: Scene): boolean {
   const [first] = fetchesAtMovingStart(scene);
   return first !== undefined && endIndexOfSessions(scene) > first.index;
-}
-
-function isOffset(value: unknown): boolean {
-  return typeof value === 'number' && value >= 0 && value < OFFSET_MAX;
 }
 
 function passesKafkasStart({ difference: { kafka, odradek } }: Scene): boolean {

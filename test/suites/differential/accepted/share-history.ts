@@ -10,6 +10,8 @@ export const FETCHED_PATHS: readonly string[] = [
   'responses.partitions.records',
 ];
 export const CRASH = 'UNKNOWN_SERVER_ERROR';
+/** No generated partition has this many records. */
+const OFFSET_MAX = 200;
 
 export function groupOf(scene: Scene): unknown {
   const { parents, kafka } = scene.difference;
@@ -28,6 +30,10 @@ export function hasDeletedGroup({ step, kafka }: Exchange, groupId: unknown): bo
 export function hasAltered({ step, kafka }: Exchange, groupId: unknown): boolean {
   if (step.api !== 'AlterShareGroupOffsets' || step.request['groupId'] !== groupId) return false;
   return valuesAt(kafka, 'responses.partitions.errorCode').includes('NONE');
+}
+
+export function isOffset(value: unknown): boolean {
+  return typeof value === 'number' && value >= 0 && value < OFFSET_MAX;
 }
 
 export function firstAcquired(response: Message): number {

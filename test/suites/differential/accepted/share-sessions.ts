@@ -2,7 +2,7 @@
 import type { ApiName } from '../../../simulator/messages.ts';
 import type { Message } from '../../../support/tcp-client.ts';
 import { valuesAt } from '../step.ts';
-import { type Accepted, type Exchange, earlier, type Scene } from './entry.ts';
+import { type Accepted, type Exchange, earlier, requested, type Scene } from './entry.ts';
 import { lowWatermarks, mayHaveRolled } from './records.ts';
 import {
   acquiredOffsets,
@@ -13,6 +13,7 @@ import {
   groupOf,
   hasAltered,
   hasDeletedGroup,
+  isOffset,
   structsAt,
 } from './share-history.ts';
 
@@ -89,6 +90,49 @@ function differsByDeletedRecords(scene: Scene): boolean {
     acquiredOffsets(kafka)
       .filter(isKept)
       .every((it, i) => it === own[i])
+  );
+}
+
+/** Returns whether a member has closed a reopened session that lacks the partition of its acquired records. */
+function hasClosedWithoutPartition(scene: Scene): boolean {
+  const holding = new Set<unknown>();
+  const lacking = new Set<unknown>();
+  const reopening = new Set<unknown>();
+  return earlier(scene, ...READING_APIS).some(({ step: { api, actor, request }, kafka }) => {
+    if (request['groupId'] !== groupOf(scene)) return false;
+    if (kafka['errorCode'] === 'INVALID_SHARE_SESSION_EPOCH') reopening.add(actor);
+    if (kafka['errorCode'] !== 'NONE') return false;
+    const epoch = request['shareSessionEpoch'];
+    if (epoch === -1) return holding.delete(actor) && lacking.has(actor);
+    if (api !== 'ShareFetch') return false;
+    if ((reopening.delete(actor) || epoch === 0) && holding.has(actor)) lacking.add(actor);
+    if (namesFirstPartition(request)) lacking.delete(actor);
+    if (acquiredOffsets(kafka).length > 0) holding.add(actor);
+    return false;
+  });
+}
+
+/** Only this partition has records for the generated share groups. */
+function namesFirstPartition(request: Message): boolean {
+  return structsAt(request, 'topics').some(
+    (it) => it['topicId'] === '$id:~a' && valuesAt(it, 'partitions.partitionIndex').includes(0),
+  );
+}
+
+/** Returns whether the request acknowledges an offset that a group with `read_committed` has never been given. */
+function acknowledgesAbortedRecord(scene: Scene): boolean {
+  const delivered = earlier(scene, 'ShareFetch')
+    .flatMap(({ kafka }) => acquiredOffsets(kafka))
+    .map((it) => Number.parseInt(it, 10));
+  const offsets = ['firstOffset', 'lastOffset'].flatMap((it) =>
+    requested(scene, `topics.partitions.acknowledgementBatches.${it}`),
+  );
+  const isolates = ({ step }: Exchange): boolean =>
+    valuesAt(step.request, 'resources.configs.value').includes('read_committed');
+  return (
+    offsets.some((it) => !delivered.includes(Number(it))) &&
+    earlier(scene, 'IncrementalAlterConfigs').some(isolates) &&
+    earlier(scene, 'EndTxn').some(({ step }) => step.request['committed'] === false)
   );
 }
 
@@ -213,6 +257,32 @@ export const SHARE_SESSION_DIFFERENCES: readonly Accepted[] = [
     paths: ['responses.partitions.errorCode'],
     values: [[CRASH, 'COORDINATOR_NOT_AVAILABLE']],
     when: ({ setup, exchange }) => setup.nodeCount > 1 && exchange.step.request['groupId'] === '',
+  },
+  {
+    name: 'share-close-without-partition',
+    reason:
+      "When a session closes, Odradek releases all its member's records, and Kafka only those of the session's present partitions.",
+    manual: 'A share consumer closes while it holds records of a partition that its session lacks',
+    apis: ['ShareFetch', 'DescribeShareGroupOffsets'],
+    paths: [
+      ...FETCHED_PATHS,
+      'groups.topics.partitions.startOffset',
+      'groups.topics.partitions.lag',
+    ],
+    values: (scene) =>
+      areStructs(scene) || (scene.difference.kafka === -1 && isOffset(scene.difference.odradek)),
+    when: hasClosedWithoutPartition,
+    endsSequence: true,
+  },
+  {
+    name: 'share-acknowledge-aborted-record',
+    reason:
+      'Both brokers ignore an acknowledgement below the start offset, which in Odradek has already passed the aborted records.',
+    apis: READING_APIS,
+    paths: ['responses.partitions.errorCode', 'responses.partitions.acknowledgeErrorCode'],
+    values: [['INVALID_RECORD_STATE', 'NONE']],
+    when: acknowledgesAbortedRecord,
+    endsSequence: true,
   },
   {
     name: 'share-acknowledge-past-the-end',
