@@ -23,6 +23,7 @@ import {
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { Suspect } from '../../coordinators/transactions/transaction-resolver.ts';
 import {
+  type VerificationErrors,
   type Verifications,
   verificationKey,
 } from '../../coordinators/transactions/transaction-verification.ts';
@@ -46,6 +47,8 @@ export type ProduceTransaction = {
   /** The partitions to verify before the request continues. */
   readonly topics: readonly TransactionTopic[];
   readonly verifications: Verifications;
+  /** The partitions that this broker does not lead. They keep their error if it becomes their leader in the meantime. */
+  readonly unverifiable: VerificationErrors;
 };
 
 const NO_VERIFICATIONS: Verifications = new Map();
@@ -64,6 +67,7 @@ export function findProduceTransaction(
   let epochOfProducer = -1;
   const topics: TransactionTopic[] = [];
   const verifications = new Map<string, ProducerVerification>();
+  const unverifiable = new Map<string, ErrorCode>();
   for (const topic of request.topicData) {
     const unverified: number[] = [];
     for (const { index, records } of topic.partitionData) {
@@ -80,9 +84,14 @@ export function findProduceTransaction(
       id = producerId(records, 0);
       epochOfProducer = producerEpoch(records, 0);
       const { log } = partition;
-      const verification =
-        log === null ? null : startVerification(broker, apiVersion, log, records);
-      if (log === null || verification === null) continue;
+      if (log === null) continue;
+      const leaderError = broker.partitions.checkLeader(partition);
+      if (leaderError !== ErrorCode.NONE) {
+        unverifiable.set(verificationKey(log.topic, index), leaderError);
+        continue;
+      }
+      const verification = startVerification(broker, apiVersion, log, records);
+      if (verification === null) continue;
       verifications.set(verificationKey(log.topic, index), verification);
       if (unverified.length === 0) topics.push({ topic: log.topic, partitions: unverified });
       unverified.push(index);
@@ -90,7 +99,14 @@ export function findProduceTransaction(
   }
   if (topics.length === 0) return null;
   const { NONE: errorCode } = ErrorCode;
-  return { errorCode, producerId: id, producerEpoch: epochOfProducer, topics, verifications };
+  return {
+    errorCode,
+    producerId: id,
+    producerEpoch: epochOfProducer,
+    topics,
+    verifications,
+    unverifiable,
+  };
 }
 
 function isSameProducer(
@@ -232,7 +248,14 @@ function isAuthorizedForTransaction(
 
 function refused(errorCode: ErrorCode): ProduceTransaction {
   const verifications = NO_VERIFICATIONS;
-  return { errorCode, producerId: -1, producerEpoch: -1, topics: [], verifications };
+  return {
+    errorCode,
+    producerId: -1,
+    producerEpoch: -1,
+    topics: [],
+    verifications,
+    unverifiable: new Map(),
+  };
 }
 
 /** Returns whether the records start with a transactional batch. The bytes have not been validated yet. */

@@ -157,10 +157,10 @@ function verifyThenProduce(
 ): void {
   const { apiVersion, ticket } = context;
   deferProduce(broker, context, request);
-  const { producerId, producerEpoch, topics, verifications } = transaction;
+  const { producerId, producerEpoch, topics, verifications, unverifiable } = transaction;
   const producer = { transactionalId: request.transactionalId!, producerId, producerEpoch };
   const mode = produceVerificationMode(apiVersion);
-  const followUp = { kind: 'produce', context, request, verifications } as const;
+  const followUp = { kind: 'produce', context, request, verifications, unverifiable } as const;
   const verified = broker.tickets.open(ticket, followUp);
   broker.transactions.verifier.verify(producer, topics, mode, verified);
 }
@@ -168,10 +168,11 @@ function verifyThenProduce(
 /** Resumes a request with the result of its verification. */
 export function produceVerified(
   broker: RecordPorts,
-  { context, request, verifications }: FollowUpOf<RecordFollowUp, 'produce'>,
+  { context, request, verifications, unverifiable }: FollowUpOf<RecordFollowUp, 'produce'>,
   errors: VerificationErrors,
 ): void {
-  produce(broker, context, request, errors, verifications);
+  const refused = unverifiable.size === 0 ? errors : new Map([...errors, ...unverifiable]);
+  produce(broker, context, request, refused, verifications);
 }
 
 /**

@@ -10,7 +10,10 @@ import type { RequestContext } from '../../connections/request-context.ts';
 import type { EarlyFetches, FetchWaitPort } from '../../coordinators/groups/early-fetches.ts';
 import type { GroupHost } from '../../coordinators/groups/group-host.ts';
 import type { TransactionHost } from '../../coordinators/transactions/transaction-host.ts';
-import type { Verifications } from '../../coordinators/transactions/transaction-verification.ts';
+import type {
+  VerificationErrors,
+  Verifications,
+} from '../../coordinators/transactions/transaction-verification.ts';
 import type { LogManager } from '../../log/manager/log-manager.ts';
 import type { AuditPort } from '../../node/audit-port.ts';
 import type { BrokerCounters } from '../../node/broker-counters.ts';
@@ -100,6 +103,7 @@ export type RecordFollowUp =
       readonly context: RequestContext;
       readonly request: ProduceRequest;
       readonly verifications: Verifications;
+      readonly unverifiable: VerificationErrors;
     }
   /** Resumes a Produce request that has waited for a new leader's check of its open transaction. */
   | {
