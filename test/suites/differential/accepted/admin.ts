@@ -121,4 +121,18 @@ export const ADMIN_DIFFERENCES: readonly Accepted[] = [
       kafkaMessage(scene).startsWith('Unsupported entity type') &&
       /match.type/i.test(String(scene.exchange.odradek['errorMessage'])),
   },
+  {
+    name: 'malformed-change-without-access',
+    reason:
+      "Kafka's broker checks the form of a config change before its controller checks the access.",
+    manual: 'has a null value, and the caller is not authorized',
+    apis: ['AlterConfigs', 'IncrementalAlterConfigs'],
+    paths: ['responses.errorCode'],
+    values: [
+      ['INVALID_REQUEST', 'TOPIC_AUTHORIZATION_FAILED'],
+      ['INVALID_REQUEST', 'GROUP_AUTHORIZATION_FAILED'],
+    ],
+    when: (scene) =>
+      /^(Null value|Error due to duplicate|Each resource must)/.test(kafkaMessage(scene)),
+  },
 ];

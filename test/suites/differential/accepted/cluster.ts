@@ -1,7 +1,40 @@
 /** The accepted differences that need several nodes, or a restart. */
+import { isDeepStrictEqual } from 'node:util';
 import { ConfigSource } from '../../../../src/protocol/config/config-source.ts';
+import type { ApiName } from '../../../simulator/messages.ts';
 import { isMessage, valuesAt } from '../step.ts';
-import { type Accepted, earlier } from './entry.ts';
+import { type Accepted, earlier, parent, requested, type Scene } from './entry.ts';
+
+const EPOCH_ERRORS = ['FENCED_LEADER_EPOCH', 'UNKNOWN_LEADER_EPOCH'];
+
+function errorsOf(response: unknown): unknown[] {
+  return ['responses', 'topics'].flatMap((list) =>
+    valuesAt(response, `${list}.partitions.errorCode`),
+  );
+}
+
+/** Returns whether Odradek has refused more leader epochs than Kafka. */
+function refusesMoreEpochs({ exchange }: Scene): boolean {
+  const countIn = (response: unknown): number =>
+    errorsOf(response).filter((it) => it === 'UNKNOWN_LEADER_EPOCH').length;
+  return countIn(exchange.odradek) > countIn(exchange.kafka);
+}
+
+/** Returns whether a group has had only offsets of a transaction that ended before the restart, and no commit or member. */
+function hasOnlyAbortedOffsets(scene: Scene): boolean {
+  const groupIdsOf = (...apis: ApiName[]): unknown[] =>
+    earlier(scene, ...apis)
+      .filter(({ kafka }) => [kafka['errorCode'], ...errorsOf(kafka)].includes('NONE'))
+      .filter(({ step, index }) => step.api !== 'TxnOffsetCommit' || index < scene.restartIndex)
+      .map(({ step }) => step.request['groupId']);
+  const others = groupIdsOf('JoinGroup', 'ConsumerGroupHeartbeat', 'OffsetCommit');
+  const named = [
+    ...valuesAt(scene.difference.kafka, 'groupId'),
+    ...valuesAt(parent(scene).kafka, 'groupId'),
+    ...requested(scene, 'groupId'),
+  ];
+  return groupIdsOf('TxnOffsetCommit').some((it) => named.includes(it) && !others.includes(it));
+}
 
 export const CLUSTER_DIFFERENCES: readonly Accepted[] = [
   {
@@ -51,5 +84,53 @@ export const CLUSTER_DIFFERENCES: readonly Accepted[] = [
     values: ({ difference: { kafka, odradek } }) =>
       kafka === '' && /#\d+$|^stranger$|^former$/.test(String(odradek)),
     when: ({ exchange }) => exchange.kafka['errorCode'] === 'NOT_COORDINATOR',
+  },
+  {
+    name: 'leader-epoch-without-replica',
+    reason:
+      'A node of Odradek checks the leader epoch even if it has no replica. Clients retry both errors after a Metadata request.',
+    manual: 'reaches a broker without a replica',
+    apis: ['Fetch', 'ListOffsets', 'OffsetForLeaderEpoch'],
+    paths: ['responses.partitions.errorCode', 'topics.partitions.errorCode', 'nodeEndpoints'],
+    values: (scene) => {
+      const { kafka, odradek, path } = scene.difference;
+      // Only FENCED_LEADER_EPOCH comes with the leader's address.
+      if (path === 'nodeEndpoints')
+        return odradek === undefined && isMessage(kafka) && refusesMoreEpochs(scene);
+      return kafka === 'NOT_LEADER_OR_FOLLOWER' && EPOCH_ERRORS.includes(String(odradek));
+    },
+    when: ({ setup }) => setup.nodeCount > 1,
+  },
+  {
+    name: 'group-of-aborted-offsets',
+    reason:
+      'After a restart, Odradek has no group for offsets that were all aborted. Kafka keeps it, empty, until its next check for expired offsets.',
+    manual: "A group's only offsets were aborted",
+    apis: [
+      'TxnOffsetCommit',
+      'OffsetCommit',
+      'OffsetDelete',
+      'DeleteGroups',
+      'DescribeGroups',
+      'ListGroups',
+    ],
+    paths: [
+      'topics.partitions.errorCode',
+      'errorCode',
+      'results.errorCode',
+      'groups',
+      'groups.errorCode',
+      'groups.groupState',
+    ],
+    values: ({ difference: { kafka, odradek } }) =>
+      (odradek === undefined && isMessage(kafka)) ||
+      [
+        ['UNKNOWN_MEMBER_ID', 'ILLEGAL_GENERATION'],
+        ['UNKNOWN_MEMBER_ID', 'GROUP_ID_NOT_FOUND'],
+        ['NONE', 'GROUP_ID_NOT_FOUND'],
+        ['Empty', 'Dead'],
+      ].some((it) => isDeepStrictEqual(it, [kafka, odradek])),
+    when: hasOnlyAbortedOffsets,
+    endsSequence: true,
   },
 ];

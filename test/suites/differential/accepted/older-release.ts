@@ -7,6 +7,7 @@ import { isMessage, valuesAt } from '../step.ts';
 import {
   type Accepted,
   isOlderRelease,
+  isSurplusCopy,
   kafkaMessage,
   parent,
   requested,
@@ -52,6 +53,13 @@ function hasInvalidInterval(scene: Scene): boolean {
   return requested(scene, 'resources.configs').some(
     (it) => isMessage(it) && it['name'] === 'interval.ms' && !isInt(it['value']),
   );
+}
+
+/** Version 0 of CreateTopics has no error messages. */
+function namesMessageFormat(scene: Scene): boolean {
+  const config = 'message.format.version';
+  if (kafkaMessage(scene) === '') return requested(scene, 'topics.configs.name').includes(config);
+  return kafkaMessage(scene).includes(`for configuration ${config}:`);
 }
 
 export const OLDER_RELEASE_DIFFERENCES: readonly Accepted[] = [
@@ -173,9 +181,7 @@ export const OLDER_RELEASE_DIFFERENCES: readonly Accepted[] = [
     paths: ['topics.errorCode', 'responses.errorCode'],
     values: ({ difference: { kafka, odradek } }) =>
       kafka === 'INVALID_CONFIG' && String(odradek) in ErrorCode,
-    when: (scene) =>
-      isOlderRelease(scene) &&
-      kafkaMessage(scene).includes('for configuration message.format.version:'),
+    when: (scene) => isOlderRelease(scene) && namesMessageFormat(scene),
     endsSequence: true,
   },
   {
@@ -241,5 +247,14 @@ export const OLDER_RELEASE_DIFFERENCES: readonly Accepted[] = [
     values: [['NONE', 'INVALID_REQUEST']],
     when: (scene) =>
       isOlderRelease(scene) && requested(scene, 'electionType').includes(UNKNOWN_ELECTION_TYPE),
+  },
+  {
+    name: '3.9-repeated-feature',
+    reason:
+      'Kafka 3.9 responds once for a feature that the request repeats. Clients keep features in a map.',
+    apis: ['UpdateFeatures'],
+    paths: ['results'],
+    values: (scene) => isSurplusCopy(scene, 'odradek'),
+    when: isOlderRelease,
   },
 ];

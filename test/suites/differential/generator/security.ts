@@ -147,7 +147,8 @@ export const SECURITY_OPERATIONS: Record<string, Operation> = {
       saltedPassword: s.chance(0.002) ? '' : 'p'.repeat(32),
     });
     s.add('AlterUserScramCredentials', {
-      deletions: s.chance(0.6) ? [] : s.some(() => credential(s)),
+      // When Kafka replays a deletion at a restart, it can drop the credentials of other sequences (ScramDelta.apply).
+      deletions: s.setup.hasRestarts || s.chance(0.6) ? [] : s.some(() => credential(s)),
       upsertions: s.chance(0.3) ? [] : s.some(upsertion),
     });
   },
