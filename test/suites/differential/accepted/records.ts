@@ -80,6 +80,28 @@ function overridesInvalidBatch(scene: Scene): boolean {
   );
 }
 
+/** Returns the partitions that only Odradek lists. With a topic's last one, Kafka omits the topic too. */
+function surplusPartitions({ difference: { kafka, odradek, path } }: Scene): Message[] {
+  if (kafka !== undefined || !isMessage(odradek)) return [];
+  return path === 'responses' ? (valuesAt(odradek, 'partitions') as Message[]) : [odradek];
+}
+
+/** Returns whether the previous response for each surplus partition had a diverging epoch. */
+function followsDivergence(scene: Scene): boolean {
+  const topic =
+    scene.difference.path === 'responses'
+      ? (scene.difference.odradek as Message)
+      : parent(scene).odradek;
+  const previous = earlier(scene, 'Fetch')
+    .flatMap(({ kafka }) => valuesAt(kafka, 'responses') as Message[])
+    .filter((it) => it['topic'] === topic['topic'] && it['topicId'] === topic['topicId'])
+    .flatMap((it) => valuesAt(it, 'partitions') as Message[]);
+  return surplusPartitions(scene).every(({ partitionIndex }) => {
+    const last = previous.findLast((it) => it['partitionIndex'] === partitionIndex);
+    return Number(valuesAt(last, 'divergingEpoch.epoch')[0]) >= 0;
+  });
+}
+
 export const RECORD_DIFFERENCES: readonly Accepted[] = [
   {
     name: 'fetch-over-a-segment-roll',
@@ -107,6 +129,20 @@ export const RECORD_DIFFERENCES: readonly Accepted[] = [
         (it) => it !== 'NONE',
       ),
     endsSequence: true,
+  },
+  {
+    name: 'partition-after-divergence',
+    reason:
+      "After a diverging epoch, Odradek's next response in the session repeats the partition's high watermark, as after an error. No consumer sends its last fetched epoch.",
+    apis: ['Fetch'],
+    paths: ['responses', 'responses.partitions'],
+    values: (scene) => {
+      const partitions = surplusPartitions(scene);
+      const isEmpty = (it: Message) =>
+        it['errorCode'] === 'NONE' && valuesAt(it, 'records').length === 0;
+      return partitions.length > 0 && partitions.every(isEmpty);
+    },
+    when: followsDivergence,
   },
   {
     name: 'aborted-beyond-the-records',
