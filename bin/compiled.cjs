@@ -133,7 +133,7 @@ function temporaryPathOf(path) {
 }
 
 /**
- * Removes the temporary files of a cache that has just been saved. A signal leaves one behind if it ends the writer. A
+ * Removes the temporary files of a cache that is no longer missing. A signal leaves one behind if it ends the writer. A
  * concurrent writer only fails to replace the cache.
  */
 function removeTemporaryFiles(path) {
@@ -250,6 +250,11 @@ class Scripts {
   }
 
   saveCacheSync(cacheName) {
+    // An interrupted save is not repeated if another command has left a usable cache since.
+    const own = this.cacheDirectories.find((it) => basename(it) === cacheName);
+    for (const { name, usedCache } of own === undefined ? [] : this.unsaved)
+      if (usedCache !== null && usedCache !== cacheName)
+        attempt(() => removeTemporaryFiles(join(own, name)));
     for (const { path, seconds, script } of this.takeUnsaved(cacheName))
       writeCacheFile(path, seconds, script);
   }
