@@ -77,9 +77,12 @@ const CONSOLE: readonly Row[] = [
     'acl',
     { query: 'name=billing', body: { topic: 'orders', to: 'earliest', isExecuted: true } },
   ],
+  ['DELETE /console/api/group/offsets', 'acl', { query: 'name=absent&topic=orders', status: 404 }],
   ['GET /console/api/flow', 'filtered'],
   // The brokers omit the groups and topics that the caller may not describe. The fixture has no share group.
   ['GET /console/api/group/in-flight', 'user', { query: 'name=billing' }],
+  // The history comes from the caller's own samples, which have only the groups that the caller may describe.
+  ['GET /console/api/group/lags', 'user', { query: 'name=billing' }],
   ['GET /console/api/health', 'user'],
   ['GET /console/api/overview', 'filtered'],
   ['GET /console/api/findings', 'filtered', { query: 'name=billing' }],
@@ -131,6 +134,7 @@ const MONITORING: readonly Row[] = [
   ['GET /v1/status/ready', 'open'],
   ['GET /v1/cluster/health_overview', 'open'],
   ['GET /v1/brokers', 'open'],
+  ['GET /v1/cluster_config', 'open'],
   ['GET /metrics', 'open'],
   ['GET /inspect/tickets', 'open'],
   ['GET /inspect/tickets/:ticket', 'open', MISSING],
@@ -174,6 +178,7 @@ const TESTING: readonly Row[] = [
   ['POST /testing/snapshots/:id', 'acl'],
   ['DELETE /testing/snapshots/:id', 'acl'],
   ['GET /testing/report', 'open'],
+  ['POST /testing/causes', 'open'],
   ['GET /testing/connectors/:name', 'user', { status: 400 }],
   ['GET /testing/positions', 'open', { query: 'group=billing' }],
   ['POST /testing/positions', 'open', { query: 'group=billing' }],

@@ -2,6 +2,7 @@
  * Runs a command line of each mode in this process, until the launcher has the final configs of its nodes. No broker starts.
  * A child process is replaced by a call of `odradek start` with the options that the child would inherit.
  */
+import { EventEmitter } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { inspect } from 'node:util';
 import { CommanderError, type OptionValues } from 'commander';
@@ -155,8 +156,13 @@ function intercept(outcome: Outcome): void {
     note({ withParent, withStdin });
     return true;
   });
+  // `odradek run` spawns its broker before it passes on its other settings.
+  let hasRunSettings = false;
+  let earlySpawn: Spawned | null = null;
   vi.spyOn(children, 'spawnStart').mockImplementation(({ args = [], options }) => {
-    throw new Spawned(args, options);
+    if (hasRunSettings || !args.includes('--with-stdin')) throw new Spawned(args, options);
+    earlySpawn = new Spawned(args, options);
+    return new EventEmitter() as never;
   });
   vi.spyOn(detached, 'spawnDetached').mockImplementation(({ settings, options }) => {
     note({ detached: true });
@@ -179,10 +185,12 @@ function intercept(outcome: Outcome): void {
     settings: RunOptions,
     faults?: object,
   ): Promise<void> => {
-    note({ ...settings, options: null, faults });
+    note({ ...settings, options: null, spawned: null, faults });
+    hasRunSettings = true;
     // A suite with containers uses the broker beside them only if `--port` or `--env` leads to it.
-    if (settings.source === undefined || settings.options['port'] !== undefined)
-      await startRunBroker(settings, { isFirst: true, isQuiet: false });
+    if (settings.source !== undefined && settings.options['port'] === undefined) return;
+    if (earlySpawn !== null) throw earlySpawn;
+    await startRunBroker(settings, { isFirst: true, isQuiet: false });
   };
   vi.spyOn(run, 'runWithBroker').mockImplementation(runBroker);
   vi.spyOn(run, 'runCampaign').mockImplementation(runBroker);

@@ -55,9 +55,9 @@ it.each(['--log-level debug', '--audit'])(
   async (options) => {
     const output = await outputOf(
       `${options} -o auto.create.topics.enable=false --topic orders`,
-      `for (const name of ${JSON.stringify(NAMES)}) {
+      `for (const [index, name] of ${JSON.stringify(NAMES)}.entries()) {
         const admin = newKafka(name).admin({ retry: { retries: 0 } });
-        await admin.fetchTopicMetadata({ topics: ['missing'] }).catch(() => {});
+        await admin.fetchTopicMetadata({ topics: ['missing' + index] }).catch(() => {});
         const consumer = newKafka(name).consumer({ groupId: name });
         await consumer.subscribe({ topic: 'orders' });
         await consumer.run({ eachMessage() {} });
