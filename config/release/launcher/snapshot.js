@@ -4,6 +4,7 @@
 // The bundle's chunks are loaded twice from the same compiled scripts. The first copy runs a broker, so that V8 compiles
 // its functions, and is then discarded with all of its state. The second copy has the same bytecode, but has run only
 // its top-level code, which reads nothing from the process or the machine (test/cli/build/top-level-code.test.ts).
+import { subscribe } from 'node:diagnostics_channel';
 import { join } from 'node:path';
 import { Chunks, compileChunk } from './chunks.js';
 import { finishSnapshot } from './node-internals.js';
@@ -15,6 +16,8 @@ const MAIN = 'main.cjs';
 void prepare();
 
 async function prepare() {
+  // Node holds a channel without subscribers weakly, and V8 aborts a snapshot while the clean-up of one is pending.
+  subscribe('odradek:startup:compiled', () => {});
   /** @type {Map<string, import('node:vm').Script>} */
   const scriptByName = new Map();
   /** @param {string} name */
