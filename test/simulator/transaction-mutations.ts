@@ -122,6 +122,11 @@ function oldEpochsAppend(): Undo {
         return (this.find(producerId)?.currentTxnFirstOffset ?? -1) >= 0;
       },
   );
+  const undoFence = replace<'isFenced', ProducerState['isFenced']>(
+    ProducerState.prototype,
+    'isFenced',
+    () => () => false,
+  );
   const undoCheck = replace<'check', ProducerAppend['check']>(
     ProducerAppend.prototype,
     'check',
@@ -135,6 +140,7 @@ function oldEpochsAppend(): Undo {
   );
   return () => {
     undoOngoing();
+    undoFence();
     undoCheck();
   };
 }

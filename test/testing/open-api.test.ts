@@ -202,6 +202,7 @@ describe('a broker', () => {
     await ok(`POST groups/billing/reset?${WAIT}`);
     expect(await ok(`GET groups/billing?${WAIT}`)).toMatchObject({ offsets: [{ offset: 0 }] });
     expect((await ok('GET report'))['report']).toMatch(/LeaveGroup v\d from kafkajs/);
+    expect(await ok('POST causes', { group: 'billing' })).toEqual({ hints: expect.any(Array) });
     expect((await ok('GET requests')).items).not.toEqual([]);
     await ok('DELETE requests');
     expect(await ok('GET audit?accept=keySplit,offsetReset:a*')).toMatchObject({
