@@ -136,6 +136,31 @@ async function runWords(words: readonly string[]): Promise<void> {
   }
 }
 
+function interceptRun(note: (value: object) => void): void {
+  // `odradek run` spawns its broker before it passes on its other settings.
+  let hasRunSettings = false;
+  let earlySpawn: Spawned | null = null;
+  vi.spyOn(children, 'spawnStart').mockImplementation(({ args = [], options }) => {
+    if (hasRunSettings || !args.includes('--with-stdin')) throw new Spawned(args, options);
+    earlySpawn = new Spawned(args, options);
+    return new EventEmitter() as never;
+  });
+  const runBroker = async (
+    _: readonly string[],
+    settings: RunOptions,
+    faults?: object,
+  ): Promise<void> => {
+    note({ ...settings, options: null, spawned: null, faults });
+    hasRunSettings = true;
+    // A suite with containers uses the broker beside them only if `--port` or `--env` leads to it.
+    if (settings.source !== undefined && settings.options['port'] === undefined) return;
+    if (earlySpawn !== null) throw earlySpawn;
+    await startRunBroker(settings, { isFirst: true, isQuiet: false });
+  };
+  vi.spyOn(run, 'runWithBroker').mockImplementation(runBroker);
+  vi.spyOn(run, 'runCampaign').mockImplementation(runBroker);
+}
+
 function intercept(outcome: Outcome): void {
   const { warnings, facts } = outcome;
   const note = (value: object): void =>
@@ -156,14 +181,7 @@ function intercept(outcome: Outcome): void {
     note({ withParent, withStdin });
     return true;
   });
-  // `odradek run` spawns its broker before it passes on its other settings.
-  let hasRunSettings = false;
-  let earlySpawn: Spawned | null = null;
-  vi.spyOn(children, 'spawnStart').mockImplementation(({ args = [], options }) => {
-    if (hasRunSettings || !args.includes('--with-stdin')) throw new Spawned(args, options);
-    earlySpawn = new Spawned(args, options);
-    return new EventEmitter() as never;
-  });
+  interceptRun(note);
   vi.spyOn(detached, 'spawnDetached').mockImplementation(({ settings, options }) => {
     note({ detached: true });
     throw new Spawned(['--detach', '--', ...settings], options);
@@ -180,20 +198,6 @@ function intercept(outcome: Outcome): void {
       return () => Promise.reject(new Reached());
     },
   );
-  const runBroker = async (
-    _: readonly string[],
-    settings: RunOptions,
-    faults?: object,
-  ): Promise<void> => {
-    note({ ...settings, options: null, spawned: null, faults });
-    hasRunSettings = true;
-    // A suite with containers uses the broker beside them only if `--port` or `--env` leads to it.
-    if (settings.source !== undefined && settings.options['port'] === undefined) return;
-    if (earlySpawn !== null) throw earlySpawn;
-    await startRunBroker(settings, { isFirst: true, isQuiet: false });
-  };
-  vi.spyOn(run, 'runWithBroker').mockImplementation(runBroker);
-  vi.spyOn(run, 'runCampaign').mockImplementation(runBroker);
   vi.spyOn(controlled, 'controlledBroker').mockImplementation((context, settings) => {
     note({ hasSnapshot: settings.from !== undefined });
     return controlledBroker(context, settings);

@@ -66,8 +66,9 @@ it('a detached broker is still found, keeps its log and its CA, and stops', asyn
     '--tls',
     '--log-level=info',
   );
+  // The broker writes its first lines shortly after startup.
+  await expect.poll(() => odradek('logs')).not.toBe('');
   const [ca, startup] = [readFileSync(caFile, 'utf8'), await odradek('logs')];
-  expect(startup).not.toBe('');
   for (const topic of ['first', 'second']) {
     await clean();
     await expect.poll(() => readFileSync(caFile, 'utf8')).toBe(ca);
