@@ -116,14 +116,14 @@ function findReleased(
 ): ShareFetchPlan['released'] {
   const requested = topics.flatMap(({ partitions }) => partitions);
   const released: Map<Partition, readonly OffsetRange[]> = new Map();
+  let readableByKey: ReadonlyMap<string, Partition> | undefined;
   acknowledged.forEach(({ topicId, partitionIndex, outcome }, i) => {
     const ranges = requested[i]!.acknowledgementBatches.filter(({ acknowledgeTypes }) =>
       acknowledgeTypes.includes(AcknowledgeType.RELEASE),
     );
     if (ranges.length === 0 || outcome.errorCode !== ErrorCode.NONE) return;
-    const partition = readable.find(
-      (it) => it.topicId === topicId && it.partitionIndex === partitionIndex,
-    );
+    readableByKey ??= new Map(readable.map((it) => [`${it.topicId}:${it.partitionIndex}`, it]));
+    const partition = readableByKey.get(`${topicId}:${partitionIndex}`);
     if (partition !== undefined) released.set(partition, ranges);
   });
   return released;
