@@ -2,7 +2,9 @@
 import { describe, expect, it, vi } from 'vitest';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { requestNode } from '../../simulator/request-node.ts';
-import type { SimCluster } from '../../simulator/sim-cluster.ts';
+import { SimCluster } from '../../simulator/sim-cluster.ts';
+import { createSimClusterTopic } from '../../support/create-topic.ts';
+import { POSTPONED_RETENTION } from '../../support/retention.ts';
 import {
   awaitWarning,
   clusterWithRecords,
@@ -118,6 +120,31 @@ describe('after all nodes are killed', () => {
   it('a topic that allows unclean elections does not wait for a replica that is down', () => {
     const cluster = withoutTheCompleteReplica({ 'unclean.leader.election.enable': 'true' });
     expect(consume(cluster, 2)).toContain('a');
+  });
+});
+
+describe('after the only in-sync replica has lost its disk', () => {
+  function warningsAfterTheLoss(minIsr: string, values: readonly string[]) {
+    const properties = { 'metadata.log.dir': '/metadata', ...POSTPONED_RETENTION };
+    const cluster = new SimCluster({ properties }).start();
+    const configs = { 'min.insync.replicas': minIsr };
+    createSimClusterTopic(cluster, 1, 't', { replicas: [[1, 3]], configs });
+    cluster.runFor(1000);
+    cluster.stopCleanly(3);
+    for (const value of values) produce(cluster, 1, value);
+    cluster.kill(1, 'power');
+    cluster.node(1).sim.disk.rename('/data', '/replaced');
+    start(cluster, 1, 3);
+    expect(consume(cluster, 2)).toEqual([]);
+    return cluster.nodes.flatMap(({ sim }) => sim.linesWith('may have lost acknowledged records'));
+  }
+
+  it('the controller warns, although all logs are equally empty', () => {
+    expect(warningsAfterTheLoss('1', ['only on broker 1'])).toHaveLength(1);
+  });
+
+  it('the controller is silent if no replica could acknowledge records alone', () => {
+    expect(warningsAfterTheLoss('2', [])).toEqual([]);
   });
 });
 

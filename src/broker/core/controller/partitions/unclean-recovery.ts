@@ -18,6 +18,7 @@ import { sessionTimeoutMs } from '../brokers/broker-heartbeat.ts';
 import { canLead, isActive } from '../brokers/broker-state.ts';
 import { areAllDirectoriesReplaced } from '../brokers/directories.ts';
 import type { ControllerContext, ControllerOutbox } from '../controller-context.ts';
+import { effectiveMinIsr } from '../topics/topic-rules.ts';
 import { mostComplete } from './log-ends.ts';
 import { decidePartitionChange } from './partition-change.ts';
 
@@ -85,6 +86,15 @@ function recover(
     out.warnings.push(
       `elected broker ${best.brokerId} as the leader of ${topic.name}-${index}, ` +
         `because its log is the most complete (${describe(reports)})`,
+    );
+  }
+  // The winner may have left the ISR long before the other disk was lost. A recreated winner reports the loss itself.
+  const lost = reports.find(({ condition }) => condition === 'recreated');
+  const mayBeBehind = best.condition === undefined && best.brokerId !== lastLeaderId;
+  if (lost !== undefined && mayBeBehind && effectiveMinIsr(image, config, topic) === 1) {
+    out.warnings.push(
+      `${topic.name}-${index} may have lost acknowledged records from offset ${best.logEndOffset} on: broker ${lost.brokerId} ` +
+        'has lost its log, and min.insync.replicas=1 allowed it to acknowledge records alone',
     );
   }
 }
