@@ -30,6 +30,7 @@ export type Difference =
   | 'repeatedEntry'
   | 'changedList'
   | 'tiedAssignors'
+  | 'failedUpgrade'
   | 'inheritedValue'
   | 'unknownFeature'
   | 'promptAssignment'
@@ -113,6 +114,12 @@ export const DIFFERENCES: Readonly<Record<Difference, Row>> = {
     'One member of a consumer group asks for the server assignor `range`, and one for `uniform`',
     'Computes a new assignment at every heartbeat of the first',
     'Keeps to `uniform`',
+  ],
+  failedUpgrade: [
+    'response',
+    'A member with the consumer protocol cannot upgrade a classic group that is rebalancing',
+    'Returns REBALANCE_IN_PROGRESS to the waiting members',
+    'Lets the rebalance finish',
   ],
   inheritedValue: [
     'response',

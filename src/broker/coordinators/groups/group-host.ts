@@ -363,5 +363,6 @@ function consumerGroupConfig(config: KafkaConfig): GroupConfig['consumer'] {
     canUpgrade: isBidirectional || policy === 'upgrade',
     canDowngrade: isBidirectional || policy === 'downgrade',
     favoursRequester: !config.differsIn('tiedAssignors'),
+    endsWaitsBeforeUpgrade: !config.differsIn('failedUpgrade'),
   };
 }

@@ -71,6 +71,8 @@ export type ConsumerGroupConfig = ModernGroupConfig & {
   readonly canDowngrade: boolean;
   /** Whether a tie between two members' assignors goes to the one that is sending a request. Default: false. */
   readonly favoursRequester?: boolean;
+  /** Whether a classic group's waiting requests end even if its upgrade then fails. Default: false. */
+  readonly endsWaitsBeforeUpgrade?: boolean;
 };
 
 /** The broker's `group.share.*` configs. */

@@ -27,6 +27,11 @@ class Bench {
   }
 
   beat(memberId: string, changes: Partial<ConsumerHeartbeatCommand> = {}): HeartbeatOutcome {
+    this.sendBeat(memberId, changes);
+    return this.answer() as HeartbeatOutcome;
+  }
+
+  sendBeat(memberId: string, changes: Partial<ConsumerHeartbeatCommand> = {}): void {
     const isJoining = (changes.memberEpoch ?? 0) === 0;
     this.harness.run({
       kind: 'consumerHeartbeat',
@@ -47,10 +52,14 @@ class Bench {
       topicPartitions: isJoining ? [] : null,
       ...changes,
     });
-    return this.answer() as HeartbeatOutcome;
   }
 
-  joinClassic(): JoinGroupResponse {
+  joinClassic(metadata: Uint8Array = subscription(['a'])): JoinGroupResponse {
+    this.sendJoin(metadata);
+    return this.answer() as JoinGroupResponse;
+  }
+
+  sendJoin(metadata: Uint8Array): void {
     this.harness.run({
       kind: 'join',
       principal: 'User:ANONYMOUS',
@@ -65,10 +74,9 @@ class Bench {
       memberId: '',
       groupInstanceId: null,
       protocolType: 'consumer',
-      protocols: [{ name: 'range', metadata: subscription(['a']) }],
+      protocols: [{ name: 'range', metadata }],
     });
     this.harness.advanceTo(this.harness.nowMs);
-    return this.answer() as JoinGroupResponse;
   }
 
   memberIds(): string[] {
@@ -147,6 +155,37 @@ it('keeps its epoch while two members ask for different assignors, except in str
     return bench.beat('m1', { memberEpoch, topicPartitions: [] }).memberEpoch;
   };
   expect([epochAfterHeartbeat(false), epochAfterHeartbeat(true)]).toEqual([3, 4]);
+});
+
+it('reassigns the partitions of a member whose new expression matches nothing', () => {
+  const bench = new Bench();
+  const epochOf = (memberId: string): number =>
+    bench.harness.hard.consumerGroupById.get('g')!.memberById.get(memberId)!.memberEpoch;
+  const beat = (memberId: string, changes = {}) =>
+    bench.beat(memberId, { memberEpoch: epochOf(memberId), topicPartitions: [], ...changes });
+  bench.beat('m1', { subscribedTopicNames: null, subscribedTopicRegex: 'a' });
+  bench.harness.advanceTo(1);
+  bench.beat('m2');
+  bench.harness.advanceTo(11_000);
+  beat('m1', { subscribedTopicRegex: 'nothing' });
+  bench.harness.advanceTo(11_001);
+  beat('m1');
+  expect(beat('m2').assignment?.topicPartitions[0]?.partitions).toEqual([0, 1, 2, 3]);
+});
+
+it('ends the waits of a classic group that it refuses to upgrade only in strict mode', () => {
+  const endedWaits = (endsWaitsBeforeUpgrade: boolean): number => {
+    const bench = new Bench({ endsWaitsBeforeUpgrade });
+    bench.joinClassic(Buffer.from('not a subscription'));
+    bench.sendJoin(subscription(['a']));
+    bench.sendBeat('m1');
+    const errorCodes = bench.harness.replies.map(
+      ({ response }) => (response as JoinGroupResponse).errorCode,
+    );
+    expect(errorCodes).toContain(ErrorCode.GROUP_ID_NOT_FOUND);
+    return errorCodes.filter((it) => it === ErrorCode.REBALANCE_IN_PROGRESS).length;
+  };
+  expect([endedWaits(false), endedWaits(true)]).toEqual([0, 1]);
 });
 
 it('resolves expressions again when there are new topics', () => {

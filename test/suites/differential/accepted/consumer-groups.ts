@@ -1,7 +1,8 @@
 /** The accepted differences that follow from the heartbeats of a consumer group's members. */
+import { compileRe2 } from '../../../../src/base/text/re2.ts';
 import type { Message } from '../../../support/tcp-client.ts';
 import { isMessage, valuesAt } from '../step.ts';
-import { type Accepted, kafkaMessage, parent, requested, type Scene } from './entry.ts';
+import { type Accepted, earlier, kafkaMessage, parent, requested, type Scene } from './entry.ts';
 
 const LEAVE_EPOCH = -1;
 
@@ -108,6 +109,24 @@ function hasLostPreviousEpoch(scene: Scene): boolean {
   );
 }
 
+/** Returns whether a member has replaced its pattern with one that matches no topic that exists. */
+function hasChangedToEmptyPattern(scene: Scene): boolean {
+  const topics = new Set<unknown>();
+  for (const { step, kafka } of earlier(scene, 'CreateTopics', 'DeleteTopics')) {
+    const results = [...valuesAt(kafka, 'topics'), ...valuesAt(kafka, 'responses')] as Message[];
+    for (const { name } of results.filter(({ errorCode }) => errorCode === 'NONE'))
+      if (step.api === 'CreateTopics') topics.add(name);
+      else topics.delete(name);
+  }
+  return heartbeatsOf(scene).some((it) => {
+    if (!it.before?.pattern || !changesOnlyPattern(it)) return false;
+    const pattern = compileRe2(String(it.after.pattern));
+    return (
+      typeof pattern !== 'string' && ![...topics].some((name) => pattern.matches(String(name)))
+    );
+  });
+}
+
 export const CONSUMER_GROUP_DIFFERENCES: readonly Accepted[] = [
   {
     name: 'assignment-before-pattern',
@@ -133,6 +152,20 @@ export const CONSUMER_GROUP_DIFFERENCES: readonly Accepted[] = [
     values: ({ difference: { kafka, odradek } }) =>
       (kafka === 'Stable' && odradek === 'Reconciling') || (!kafka && isMessage(odradek)),
     when: hasChangedInstance,
+    endsSequence: true,
+  },
+  {
+    name: 'pattern-without-topics',
+    reason:
+      "If a member's new pattern matches nothing and the group's topics stay the same, Kafka computes no new assignment. The member's partitions then have no consumer.",
+    manual: 'changes to a pattern that matches no topic',
+    apis: ['ConsumerGroupHeartbeat', 'ConsumerGroupDescribe', 'ListGroups'],
+    paths: ['memberEpoch', 'groups.groupEpoch', 'groups.groupState'],
+    values: ({ difference: { kafka, odradek } }) =>
+      typeof kafka === 'number'
+        ? odradek === kafka + 1
+        : odradek === 'Assigning' && (kafka === 'Stable' || kafka === 'Reconciling'),
+    when: hasChangedToEmptyPattern,
     endsSequence: true,
   },
   {

@@ -109,7 +109,7 @@ function upgrade(
   requestError: Refusal | null,
 ): ConsumerWorkingState | Refusal {
   const { groupId } = classic;
-  const { canUpgrade, maxSize } = d.soft.config.consumer;
+  const { canUpgrade, endsWaitsBeforeUpgrade, maxSize } = d.soft.config.consumer;
   const cannot = (reason: string): Refusal =>
     refusal(
       ErrorCode.GROUP_ID_NOT_FOUND,
@@ -125,11 +125,11 @@ function upgrade(
   if (classic.memberById.size + (isMember ? 0 : 1) > maxSize) {
     return cannot('the group size exceeds the consumer group maximum size.');
   }
-  // As in Apache Kafka, the waits end even if the conversion then fails.
-  askWaitingMembersToRejoin(d, classic);
+  if (endsWaitsBeforeUpgrade) askWaitingMembersToRejoin(d, classic);
   const members = readMembers(d, classic);
   if (typeof members === 'string') return cannot(members);
   if (requestError !== null) return requestError;
+  askWaitingMembersToRejoin(d, classic);
   const { generationId } = classic;
   dropClassicGroup(d, classic);
   const work = openConsumerWorkingState(d, groupId);

@@ -19,7 +19,12 @@ import { modernSoftOf } from '../modern/member-timers.ts';
 import { hashOfTopics, markMetadataCurrent } from '../modern/modern-epochs.ts';
 import { bumpGroupEpoch } from './consumer-epochs.ts';
 import type { ConsumerMember } from './consumer-hard.ts';
-import { emit, openConsumerWorkingState, subscribedTopicNames } from './consumer-working-state.ts';
+import {
+  emit,
+  openConsumerWorkingState,
+  subscribedTopicIds,
+  subscribedTopicNames,
+} from './consumer-working-state.ts';
 import { matchedTopics, matchSlice, startMatching } from './regex-matching.ts';
 
 const REFRESH_INTERVAL_MS_MIN = 10_000;
@@ -133,7 +138,7 @@ export function resolveRegexes(d: Decision, groupId: string): void {
   const hasChanged = isSubscribed && storeTopics(work, matching);
   const metadataHash = hashOfTopics(d, subscribedTopicNames(work.group));
   const isSameHash = metadataHash === work.group.metadataHash;
-  if (isLast && (hasChanged || !isSameHash)) {
+  if (isLast && (hasChanged || !isSameHash || hasUnsubscribedTarget(work))) {
     bumpGroupEpoch(work, metadataHash);
     markMetadataCurrent(d, groupId);
   } else if (hasChanged && isSameHash) {
@@ -141,6 +146,23 @@ export function resolveRegexes(d: Decision, groupId: string): void {
     const value = { groupEpoch: work.group.groupEpoch, metadataHash: ~metadataHash };
     emit(work, { kind: 'consumerGroup', groupId, value });
   }
+}
+
+/**
+ * Returns true if the current assignment gives a member a topic that it no longer subscribes to. A new regex that matches
+ * nothing leaves such an assignment, and Apache Kafka then keeps those partitions without a consumer.
+ */
+function hasUnsubscribedTarget({ d, group }: ConsumerWorkingState): boolean {
+  if (group.assignmentEpoch !== group.groupEpoch) return false;
+  for (const [memberId, target] of group.targetByMember) {
+    const member = group.memberById.get(memberId);
+    // Every other change of a subscription bumps the epoch itself.
+    const regex = group.regexByPattern.get(member?.subscribedTopicRegex ?? '');
+    if (member === undefined || regex?.topics.length !== 0) continue;
+    const subscribed = subscribedTopicIds(d, group, member);
+    for (const topicId of target.keys()) if (!subscribed.has(topicId)) return true;
+  }
+  return false;
 }
 
 /**
