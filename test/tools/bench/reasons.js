@@ -120,8 +120,9 @@ const REASONS = [
   },
   {
     bench: 'disk',
-    row: /^cold catch-up: throughput/,
-    reason: 'The disk and the consumer mostly take turns.',
+    row: /^cold catch-up: /,
+    reason:
+      'The difference in CPU time is within the noise. Unlike Apache Kafka, Odradek verifies each batch that it reads from a file.',
   },
   {
     bench: 'connect-mysql',
