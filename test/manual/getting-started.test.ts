@@ -1,16 +1,26 @@
-/** Runs the commands of docs/getting-started.md in order, and compares their output with the page. Runs the README's test. */
+/**
+ * Runs the commands of docs/getting-started.md in order, alone and after the README's quick start, and compares their
+ * output with the page. Runs the README's test.
+ */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import { buildProgram, killAll, Program } from '../cli/program-process.ts';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { codeBlocksOf, root, wordsOf } from './pages.ts';
 
-const blocks = codeBlocksOf('docs/getting-started.md');
-const directory = temporaryDirectory();
+type Step = { command: string; expected: string[] };
+/** `env` leads Odradek's client commands to this broker. */
+type Broker = { program: Program; env: NodeJS.ProcessEnv };
+
+const TUTORIAL = 'docs/getting-started.md';
+/** Matches a command that starts a broker, up to its options. */
+const START = /^(?:npm start --|npx (?:\S+ )*?odradek\S* start)/;
+
+let directory: string;
 
 afterAll(killAll);
 
@@ -24,13 +34,16 @@ function linesOf(output: string): string[] {
     .split(/\r?\n/);
 }
 
-const steps = blocks
-  .filter(({ language }) => language === 'console')
-  .flatMap(({ code }) => code.split(/^\$ /m).slice(1))
-  .map((step) => {
-    const [command, ...output] = step.split('\n');
-    return { command: command!, expected: linesOf(output.join('\n')) };
-  });
+/** Returns the commands in the console blocks of a page, each with the output that the page shows. */
+function stepsOf(page: string): Step[] {
+  return codeBlocksOf(page)
+    .filter(({ language }) => language === 'console')
+    .flatMap(({ code }) => code.split(/^\$ /m).slice(1))
+    .map((step) => {
+      const [command, ...output] = step.split('\n');
+      return { command: command!, expected: linesOf(output.join('\n')) };
+    });
+}
 
 /** Writes the tutorial's test file into a project as `npm init -y` makes it. */
 function writeProject(): void {
@@ -39,7 +52,7 @@ function writeProject(): void {
   symlinkSync(root, join(modules, 'odradek'), 'junction');
   symlinkSync(join(root, 'node_modules', 'kafkajs'), join(modules, 'kafkajs'), 'junction');
   writeFileSync(join(directory, 'package.json'), '{ "type": "commonjs" }');
-  const { code } = blocks.find(({ language }) => language === 'js')!;
+  const { code } = codeBlocksOf(TUTORIAL).find(({ language }) => language === 'js')!;
   writeFileSync(join(directory, 'first.test.mjs'), code);
 }
 
@@ -58,29 +71,64 @@ async function run(command: string, env: NodeJS.ProcessEnv): Promise<string[]> {
   return linesOf(output);
 }
 
-beforeAll(() => {
-  buildProgram();
-  writeProject();
-});
-
-it('every command of the tutorial prints what the page shows', async () => {
-  const [start, ...rest] = steps;
+/** Starts the broker as the page does, but on free ports. */
+async function startBrokerOf(page: string): Promise<Broker> {
+  const { command, expected } = stepsOf(page).find((it) => START.test(it.command))!;
   const freePorts = ['--port', '0', '--admin-port', '0', '--log-level', 'silent'];
-  const broker = new Program([...wordsOf(start!.command).slice(2), ...freePorts], {
-    cwd: directory,
-  });
-  const [address] = await broker.serving();
-  await vi.waitFor(() => expect(linesOf(broker.output)).toEqual(start!.expected), 60_000);
-  const admin = /admin on (\S+)/.exec(broker.output)![1];
+  const args = ['start', ...wordsOf(command.replace(START, '')), ...freePorts];
+  const program = new Program(args, { cwd: directory });
+  const [address] = await program.serving();
+  await vi.waitFor(() => expect(linesOf(program.output)).toEqual(expected), 60_000);
+  const admin = /admin on (\S+)/.exec(program.output)![1];
   const env = { ...process.env, ODRADEK_BOOTSTRAP_SERVERS: address, ODRADEK_ADMIN: admin };
-  expect(rest.at(-1)!.command).toContain('first.test.mjs');
-  for (const { command, expected } of rest) {
+  return { program, env };
+}
+
+/** Produces and consumes as the quick start does. `npm test` does not require kcat, so Odradek's commands replace it. */
+async function followQuickStart({ env }: Broker): Promise<void> {
+  const steps = stepsOf('README.md').filter(({ command }) => command.includes('kcat'));
+  expect(steps).toHaveLength(2);
+  const [, value, written] = /^echo ('.*') \| kcat -P -b \S+ -t (\S+)$/.exec(steps[0]!.command)!;
+  const [, read] = /^kcat -C -b \S+ -t (\S+) -e -q$/.exec(steps[1]!.command)!;
+  await run(`npx odradek produce ${written} ${value}`, env);
+  const lines = await run(`npx odradek consume ${read} --from-beginning --exit`, env);
+  expect(lines).toEqual(steps[1]!.expected);
+}
+
+/** Runs the commands that follow the tutorial's `start`, and stops the broker. */
+async function followTutorial({ program, env }: Broker): Promise<void> {
+  const steps = stepsOf(TUTORIAL).filter(({ command }) => !START.test(command));
+  expect(steps.at(-1)!.command).toContain('first.test.mjs');
+  for (const { command, expected } of steps) {
     const lines = await run(command, env);
     // The summary that Node's test runner prints differs between versions, so the page omits it.
     const shown = command.startsWith('node') ? lines.filter((it) => it.startsWith('✔')) : lines;
     expect(shown, command).toEqual(expected);
   }
-  expect(await broker.stop('SIGINT')).toBe(0);
+  expect(await program.stop('SIGINT')).toBe(0);
+}
+
+beforeAll(buildProgram);
+beforeEach(() => {
+  directory = temporaryDirectory();
+  writeProject();
+});
+
+it('every command of the tutorial prints what the page shows', async () => {
+  await followTutorial(await startBrokerOf(TUTORIAL));
+});
+
+it("the tutorial works on the running broker of the README's quick start", async () => {
+  const broker = await startBrokerOf('README.md');
+  await followQuickStart(broker);
+  await followTutorial(broker);
+});
+
+it("the tutorial works on the data that the README's quick start has left", async () => {
+  const broker = await startBrokerOf('README.md');
+  await followQuickStart(broker);
+  expect(await broker.program.stop('SIGINT')).toBe(0);
+  await followTutorial(await startBrokerOf(TUTORIAL));
 });
 
 it("the README's test passes", async () => {
