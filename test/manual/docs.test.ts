@@ -169,7 +169,7 @@ it("the README's links lead to files of the npm package", () => {
 
 it("the users' pages describe the present, and name only commits that were measured", () => {
   const history = /\b(?:earlier|earliest) (?:release|build)|\bcommit:? `?[0-9a-f]{7,}\b/i;
-  // The upgrade page is ordered by version, and only its commit identifies a build before 1.0.
+  // The upgrade pages are ordered by version, and only its commit identifies a build before 1.0.
   const forUsers = pages.filter((page) => !/^docs\/(internals\/|operating\/upgrading)/.test(page));
   // The benchmark page has a generated list of the commits that were measured.
   const proseOf = (page: string): string =>
