@@ -1,13 +1,13 @@
 /**
  * Runs the commands of docs/getting-started.md in order, alone and after the README's quick start, and compares their
- * output with the page. Runs the README's test.
+ * output with the page. Runs the first programs of the README and of two other pages.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import { afterAll, beforeAll, beforeEach, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { buildProgram, killAll, Program } from '../cli/program-process.ts';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { codeBlocksOf, root, wordsOf } from './pages.ts';
@@ -56,7 +56,7 @@ function writeProject(): void {
   writeFileSync(join(directory, 'first.test.mjs'), code);
 }
 
-async function run(command: string, env: NodeJS.ProcessEnv): Promise<string[]> {
+async function run(command: string, env: NodeJS.ProcessEnv, expectedCode = 0): Promise<string[]> {
   const [name, ...words] = wordsOf(command);
   const args = name === 'node' ? words : [join(root, 'bin', `${words[0]}.js`), ...words.slice(1)];
   const child = spawn(process.execPath, args, { cwd: directory, env });
@@ -67,7 +67,7 @@ async function run(command: string, env: NodeJS.ProcessEnv): Promise<string[]> {
     });
   }
   const [exitCode] = await once(child, 'close');
-  expect(exitCode, `${command}\n${output}`).toBe(0);
+  expect(exitCode, `${command}\n${output}`).toBe(expectedCode);
   return linesOf(output);
 }
 
@@ -146,4 +146,43 @@ it('the Node program of docs/connecting.md produces its record under odradek run
     (await import('node:child_process')).execFileSync(process.execPath, consume, { stdio: 'inherit' });`;
   writeFileSync(join(directory, 'send-order.mjs'), code + check);
   expect(await run('npx odradek run -- node send-order.mjs', process.env)).toContain('one pizza');
+});
+
+describe('the first test of docs/testing/javascript.md', () => {
+  const COMMAND = 'node --test --test-reporter=tap billing.test.js';
+
+  /** Writes the page's test, and the application that it describes. `billKey` is the expression for a bill's key. */
+  function writeBilling(billKey: string): void {
+    const { code } = codeBlocksOf('docs/testing/javascript.md')[0]!;
+    const application = `
+      import { Kafka, logLevel } from 'kafkajs';
+      export async function startBilling(bootstrapServers) {
+        const client = new Kafka({ brokers: [bootstrapServers], clientId: 'shop', logLevel: logLevel.NOTHING });
+        const producer = client.producer();
+        const consumer = client.consumer({ groupId: 'billing' });
+        await producer.connect();
+        await consumer.subscribe({ topic: 'orders', fromBeginning: true });
+        await consumer.run({
+          eachMessage: ({ message }) => producer.send({ topic: 'bills', messages: [{ key: ${billKey}, value: 'due' }] }),
+        });
+        return { stop: () => consumer.disconnect().then(() => producer.disconnect()) };
+      }`;
+    writeFileSync(join(directory, 'package.json'), '{ "type": "module" }');
+    writeFileSync(join(directory, 'billing.js'), application);
+    writeFileSync(join(directory, 'billing.test.js'), code);
+  }
+
+  it('passes without a report', async () => {
+    writeBilling('message.key');
+    const lines = await run(COMMAND, process.env);
+    expect(lines).toContain('# pass 1');
+    expect(lines.filter((line) => line.includes('shop'))).toEqual([]);
+  });
+
+  it("prints the report of the application's requests and exits, if its assertion fails", async () => {
+    writeBilling("'wrong'");
+    const lines = await run(COMMAND, process.env, 1);
+    expect(lines).toContain('# fail 1');
+    expect(lines).toContainEqual(expect.stringMatching(/shop.*Produce|Produce.*shop/));
+  });
 });
