@@ -127,6 +127,20 @@ function hasChangedToEmptyPattern(scene: Scene): boolean {
   });
 }
 
+/** Returns whether only members that left have sent heartbeats between a change of topics and the change of a pattern. */
+function hasChangedPatternAfterLeave(scene: Scene): boolean {
+  const latest = heartbeatsOf(scene).at(-1);
+  if (latest === undefined || !changesOnlyPattern(latest)) return false;
+  const changedAt = earlier(scene, 'CreateTopics', 'CreatePartitions', 'DeleteTopics').at(
+    -1,
+  )?.index;
+  const since = heartbeatsOf({
+    ...scene,
+    history: scene.history.filter((it) => it.index > (changedAt ?? Infinity)),
+  });
+  return since.length > 1 && since.slice(0, -1).every(({ after }) => after.epoch === LEAVE_EPOCH);
+}
+
 export const CONSUMER_GROUP_DIFFERENCES: readonly Accepted[] = [
   {
     name: 'assignment-before-pattern',
@@ -152,6 +166,21 @@ export const CONSUMER_GROUP_DIFFERENCES: readonly Accepted[] = [
     values: ({ difference: { kafka, odradek } }) =>
       (kafka === 'Stable' && odradek === 'Reconciling') || (!kafka && isMessage(odradek)),
     when: hasChangedInstance,
+    endsSequence: true,
+  },
+  {
+    name: 'pattern-after-leave',
+    reason:
+      'After a change of topics that only a leaving member has seen, Kafka raises the epoch at the heartbeat that changes a pattern. Odradek raises it when that pattern is resolved.',
+    apis: ['ConsumerGroupHeartbeat', 'ConsumerGroupDescribe'],
+    paths: [
+      'memberEpoch',
+      'groups.groupEpoch',
+      'groups.assignmentEpoch',
+      'groups.members.memberEpoch',
+    ],
+    values: ({ difference: { kafka, odradek } }) => kafka === Number(odradek) + 1,
+    when: hasChangedPatternAfterLeave,
     endsSequence: true,
   },
   {

@@ -73,6 +73,7 @@ const MISSING_OR_EMPTY = [
   ['ILLEGAL_GENERATION', 'UNKNOWN_MEMBER_ID'],
   ['NONE', 'GROUP_ID_NOT_FOUND'],
   ['NONE', 'UNSTABLE_OFFSET_COMMIT'],
+  ['UNKNOWN_MEMBER_ID', 'INCONSISTENT_GROUP_PROTOCOL'],
   ['Dead', 'Empty'],
 ];
 
@@ -158,7 +159,9 @@ export const GROUP_DIFFERENCES: readonly Accepted[] = [
       'ListGroups',
       'DescribeGroups',
       'DeleteGroups',
+      'JoinGroup',
       'ShareGroupHeartbeat',
+      'AlterShareGroupOffsets',
     ],
     paths: [
       ...['topics', ...OFFSET_PATHS].flatMap((path) => [path, `groups.${path}`]),

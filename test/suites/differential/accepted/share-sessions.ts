@@ -93,6 +93,17 @@ function differsByDeletedRecords(scene: Scene): boolean {
   );
 }
 
+/** Returns whether only Odradek delivers the first kept record, after a member has held a deleted one. */
+function waitsAfterDeletedRecord(scene: Scene): boolean {
+  const { kafka, odradek } = scene.exchange;
+  const startOffset = firstAcquired(odradek);
+  return (
+    acquiredOffsets(kafka).length === 0 &&
+    lowWatermarks(scene).includes(startOffset) &&
+    earlier(scene, 'ShareFetch').some((it) => firstAcquired(it.kafka) < startOffset)
+  );
+}
+
 /** Returns whether a member has closed a reopened session that lacks the partition of its acquired records. */
 function hasClosedWithoutPartition(scene: Scene): boolean {
   const holding = new Set<unknown>();
@@ -204,6 +215,17 @@ export const SHARE_SESSION_DIFFERENCES: readonly Accepted[] = [
     paths: FETCHED_PATHS,
     values: areStructs,
     when: differsByDeletedRecords,
+    endsSequence: true,
+  },
+  {
+    name: 'share-fetch-after-deleted-release',
+    reason:
+      'Kafka spends a fetch on a deleted record that has been released, and delivers the later records with the next one.',
+    manual: 'A share consumer releases a record that has been deleted',
+    apis: ['ShareFetch'],
+    paths: FETCHED_PATHS,
+    values: areStructs,
+    when: waitsAfterDeletedRecord,
     endsSequence: true,
   },
   {
