@@ -331,6 +331,11 @@ export class LogState {
     this.assertOrdered();
   }
 
+  /** False if the log has not been truncated since it was loaded. `onTransactionsRestored` also makes it true. */
+  get mayHaveBeenTruncated(): boolean {
+    return this.layoutVersion > 0;
+  }
+
   /** Ends the work that relies on the records from `offset` on. The files change next, and `endTruncation` must follow. */
   beginTruncation(offset: number): void {
     this.endSwap();

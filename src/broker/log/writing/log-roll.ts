@@ -1,4 +1,5 @@
 /** Rolls a log to a new segment (Kafka's UnifiedLog.roll). */
+import { assert } from '../../../base/assert.ts';
 import type { LogConfig } from '../log-config.ts';
 import { addEndEntry, findLastBatch } from '../segments/end-entry.ts';
 import { findPositionSync, Segment } from '../segments/segment.ts';
@@ -81,7 +82,15 @@ export function rollCost(log: LogState): number {
 
 /** Returns whether a roll would block on an fsync, unless `prepareRoll` has run. */
 export function rollBlocks(log: WritableLog, newBaseOffset: number): boolean {
-  return log.flush.nextRecoveryPoint >= newBaseOffset || needsNameFlush(log);
+  return needsIndexFlush(log, newBaseOffset) || needsNameFlush(log);
+}
+
+/**
+ * Returns whether a roll must first make the indexes of the active segment durable. Recovery does not rebuild the indexes
+ * of a segment that ends at or below the recovery point.
+ */
+function needsIndexFlush(log: WritableLog, newBaseOffset: number): boolean {
+  return log.flush.nextRecoveryPoint >= newBaseOffset;
 }
 
 /**
@@ -108,45 +117,62 @@ export function* prepareRoll(log: WritableLog, targets: FlushTarget[]): Task<() 
   };
 }
 
-/** Rolls a new active segment at `newBaseOffset`. An I/O error takes the log directory offline. */
+/**
+ * Rolls a new active segment at `newBaseOffset`. An I/O error takes the log directory offline. `isPrepared` means that
+ * `prepareRoll` has made the indexes durable.
+ */
 export function rollAt(
   log: WritableLog,
   newBaseOffset: number,
   wallMs: number,
   isPrepared = false,
 ): void {
+  assert(newBaseOffset >= log.logEndOffset, 'a new segment overlaps no record');
+  assert(!isPrepared || newBaseOffset === log.logEndOffset, 'a prepared roll leaves no gap');
   const rolled = log.attempt('rolling', () => {
     const { active } = log.segments;
     active.onBecomeInactive();
-    const { entries } = active.offsetIndex;
-    const wasPersisted = active.areIndexesPersisted && !active.hasUnflushedIndexes;
-    recordEnd(log);
-    // Recovery will not rebuild the indexes of a segment below the recovery point, so fsync them before rolling.
-    if (!isPrepared && log.flush.nextRecoveryPoint >= newBaseOffset) {
-      // The end entry alone can wait for the next flush, because a segment without one is sound.
-      const mayWait = wasPersisted && !entries.fileIsStale;
-      active.persistIndexesSync(!mayWait);
-      if (mayWait) active.markIndexesUnflushed();
-      log.store.disk.flushDirectorySync(log.directory);
-    }
+    closeIndexes(log, !isPrepared && needsIndexFlush(log, newBaseOffset));
     if (needsNameFlush(log)) {
       log.store.files.use(active.file);
       log.store.disk.flushDirectorySync(log.directory);
     }
-    // A follower copies the gaps that compaction has left in its leader's log.
-    const batchEndOffset = findBatchEndOffset(log);
-    if (newBaseOffset > batchEndOffset) {
-      // After a truncation or a recovery, the index files may still name offsets of the gap, which would look lost.
-      const gap = { startOffset: batchEndOffset, endOffset: newBaseOffset };
-      if (log.dirty.truncation && (active.hasUnflushedIndexes || active.indexesRecordsIn(gap)))
-        active.persistIndexesSync(true);
-      log.missing.expect(batchEndOffset, newBaseOffset);
-    }
+    expectGapBefore(log, newBaseOffset);
     log.producers.mapEndOffset = newBaseOffset;
     log.snapshots.take(log.producers);
     addSegment(log, newBaseOffset, wallMs);
   });
   if (rolled) log.flush.request(newBaseOffset);
+}
+
+/** Adds the end entry to the active segment's indexes. With `mustFlush`, it makes all their other entries durable. */
+function closeIndexes(log: WritableLog, mustFlush: boolean): void {
+  const { active } = log.segments;
+  // This loads the offset index, without which the next line would take it for persisted.
+  const { entries } = active.offsetIndex;
+  const wereDurable = active.areIndexesPersisted && !active.hasUnflushedIndexes;
+  recordEnd(log);
+  if (!mustFlush) return;
+  // The file is stale if the end entry has taken the place of another entry.
+  const lacksOnlyEndEntry = wereDurable && !entries.fileIsStale;
+  // The end entry alone can wait for the next flush, because a segment without one is sound.
+  active.persistIndexesSync(!lacksOnlyEndEntry);
+  if (lacksOnlyEndEntry) active.markIndexesUnflushed();
+  log.store.disk.flushDirectorySync(log.directory);
+}
+
+/**
+ * Records that the offsets between the last batch and the new segment, if there are any, are not lost. A follower copies
+ * the gaps that compaction has left in its leader's log.
+ */
+function expectGapBefore(log: WritableLog, newBaseOffset: number): void {
+  const { active } = log.segments;
+  const gap = { startOffset: findBatchEndOffset(log), endOffset: newBaseOffset };
+  if (gap.endOffset <= gap.startOffset) return;
+  // After a truncation or a recovery, the index files may still name offsets of the gap, which would look lost.
+  if (log.dirty.truncation && (active.hasUnflushedIndexes || active.indexesRecordsIn(gap)))
+    active.persistIndexesSync(true);
+  log.missing.expect(gap.startOffset, gap.endOffset);
 }
 
 function recordEnd({ segments, writes, config, isVerified }: WritableLog): void {
@@ -158,8 +184,8 @@ function recordEnd({ segments, writes, config, isVerified }: WritableLog): void 
 /** Returns the offset after the last batch. A truncation into a gap leaves it below the log end offset. */
 export function findBatchEndOffset(log: WritableLog): number {
   const { active } = log.segments;
-  const mayEndInGap = log.layoutVersion > 0 && log.writes.isIdle;
-  if (!mayEndInGap) return log.logEndOffset;
+  // A pending write is a batch that ends at the log end offset.
+  if (!log.mayHaveBeenTruncated || !log.writes.isIdle) return log.logEndOffset;
   let endOffset = active.baseOffset;
   findPositionSync(active, log.logEndOffset, (lastOffset) => {
     endOffset = lastOffset + 1;
