@@ -49,11 +49,11 @@ export function decryptWithPassword(algorithm: DerValue, password: string, data:
   if (scheme === PBES2) return decryptPbes2(parameters, password, data);
   const salt = parameters.child(0).content;
   const iterations = checkIterations(parameters.child(1).integer());
-  const derive = (purpose: number, sizeBytes: number): Buffer =>
+  const derive = (purpose: Purpose, sizeBytes: number): Buffer =>
     derivePkcs12Key('sha1', password, salt, iterations, purpose, sizeBytes);
-  if (scheme === PBE_SHA1_RC2_40) return decryptRc2(derive(1, 5), derive(2, 8), data);
+  if (scheme === PBE_SHA1_RC2_40) return decryptRc2(derive('key', 5), derive('iv', 8), data);
   if (scheme !== PBE_SHA1_TRIPLE_DES) throw new DerError(`unsupported encryption scheme ${scheme}`);
-  return decipher('des-ede3-cbc', derive(1, 24), derive(2, 8), data);
+  return decipher('des-ede3-cbc', derive('key', 24), derive('iv', 8), data);
 }
 
 /** Encrypts with PBES2 and AES-256. */
@@ -119,20 +119,21 @@ const digestOf: (hash: string, data: Buffer) => Buffer =
     ? (hash, data) => crypto.hash(hash, data, 'buffer')
     : (hash, data) => createHash(hash).update(data).digest();
 
-/**
- * Derives key material (RFC 7292, appendix B). `purpose` is 1 for a key, 2 for an initialization vector and 3 for a MAC
- * key.
- */
+/** The id byte with which RFC 7292 derives an encryption key, an initialization vector and a MAC key. */
+const PURPOSE_IDS = { key: 1, iv: 2, mac: 3 } as const;
+type Purpose = keyof typeof PURPOSE_IDS;
+
+/** Derives key material (RFC 7292, appendix B). */
 export function derivePkcs12Key(
   hash: string,
   password: string,
   salt: Buffer,
   iterations: number,
-  purpose: number,
+  purpose: Purpose,
   sizeBytes: number,
 ): Buffer {
   const blockBytes = /384|512/.test(hash) ? 128 : 64;
-  const diversifier = Buffer.alloc(blockBytes, purpose);
+  const diversifier = Buffer.alloc(blockBytes, PURPOSE_IDS[purpose]);
   const text = Buffer.from(`${password}\0`, 'utf16le').swap16();
   const input = Buffer.concat([repeated(salt, blockBytes), repeated(text, blockBytes)]);
   const derived: Buffer[] = [];

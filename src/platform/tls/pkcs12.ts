@@ -1,9 +1,9 @@
 /**
  * PKCS #12 key stores (RFC 7292), as keytool and openssl write them.
  *
- * Three libraries were tried on such stores. `node-forge`, and `jks-js` on top of it, fail on a non-ASCII password and on a key
- * password that differs from the store's; `jks-js` also drops a key's certificate chain. `pkijs` cannot decrypt stores from
- * Java 8 (RC2). Node's `pfx` option exposes neither aliases nor trusted certificates.
+ * No library reads all such stores. `node-forge`, and `jks-js` on top of it, fail on a non-ASCII password and on a key password
+ * that differs from the store's; `jks-js` also drops a key's certificate chain. `pkijs` cannot decrypt stores from Java 8 (RC2).
+ * Node's `pfx` option exposes neither aliases nor trusted certificates.
  */
 import {
   createHmac,
@@ -31,6 +31,13 @@ import {
 } from './password-encryption.ts';
 
 const { SEQUENCE, SET, OCTET_STRING } = DerTag;
+/** ASN.1's `[0] EXPLICIT`, which wraps the content of a ContentInfo and the value of a bag. */
+const EXPLICIT_0 = 0xa0;
+/** ASN.1's `[0] IMPLICIT`, in place of the tag of the OCTET STRING with the encrypted content. */
+const IMPLICIT_0 = 0x80;
+const PFX_VERSION = 3n;
+const ENCRYPTED_DATA_VERSION = 0n;
+const SHA256_BYTES = 32;
 const DATA = '1.2.840.113549.1.7.1';
 const ENCRYPTED_DATA = '1.2.840.113549.1.7.6';
 const KEY_BAG = '1.2.840.113549.1.12.10.1.1';
@@ -101,7 +108,7 @@ function checkMac(mac: DerValue, contents: Buffer, password: string): void {
     throw new DerError(`unsupported MAC algorithm ${hashId}`);
   const expected = digestInfo!.child(1).content;
   const iterations = checkIterations(count?.integer() ?? 1);
-  const key = derivePkcs12Key(hash, password, salt.content, iterations, 3, expected.length);
+  const key = derivePkcs12Key(hash, password, salt.content, iterations, 'mac', expected.length);
   const actual = createHmac(hash, key).update(contents).digest();
   if (actual.length !== expected.length || !timingSafeEqual(actual, expected)) {
     throw new KeyStoreError('the password is incorrect');
@@ -213,39 +220,39 @@ export function writePkcs12({ keys, trusted }: KeyEntries, password: string): Bu
     password,
     encodeDer(SEQUENCE, ...certificateBags),
   );
-  const hidden = encodeDer(
+  const encryptedData = encodeDer(
     SEQUENCE,
-    encodeInteger(0n),
-    encodeTyped(DATA, algorithm, encodeDer(0x80, encrypted)),
+    encodeInteger(ENCRYPTED_DATA_VERSION),
+    encodeTyped(DATA, algorithm, encodeDer(IMPLICIT_0, encrypted)),
   );
   const contents = encodeDer(
     SEQUENCE,
-    encodeTyped(ENCRYPTED_DATA, encodeDer(0xa0, hidden)),
+    encodeTyped(ENCRYPTED_DATA, encodeDer(EXPLICIT_0, encryptedData)),
     encodeContent(DATA, encodeDer(SEQUENCE, ...keyBags)),
   );
   return encodeDer(
     SEQUENCE,
-    encodeInteger(3n),
+    encodeInteger(PFX_VERSION),
     encodeContent(DATA, contents),
     encodeMac(contents, password),
   );
 }
 
 function encodeContent(kind: string, content: Buffer): Buffer {
-  return encodeTyped(kind, encodeDer(0xa0, encodeDer(OCTET_STRING, content)));
+  return encodeTyped(kind, encodeDer(EXPLICIT_0, encodeDer(OCTET_STRING, content)));
 }
 
 function encodeBag(kind: string, value: Buffer, attributes: readonly Buffer[]): Buffer {
   return encodeTyped(
     kind,
-    encodeDer(0xa0, value),
+    encodeDer(EXPLICIT_0, value),
     encodeDer(SET, ...attributes.toSorted(Buffer.compare)),
   );
 }
 
 function encodeMac(contents: Buffer, password: string): Buffer {
   const salt = randomBytes(16);
-  const key = derivePkcs12Key('sha256', password, salt, WRITTEN_ITERATIONS, 3, 32);
+  const key = derivePkcs12Key('sha256', password, salt, WRITTEN_ITERATIONS, 'mac', SHA256_BYTES);
   const digest = encodeDer(OCTET_STRING, createHmac('sha256', key).update(contents).digest());
   const info = encodeDer(SEQUENCE, encodeTyped(SHA256, encodeDer(DerWriterTag.NULL)), digest);
   return encodeDer(
