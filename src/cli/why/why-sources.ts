@@ -36,6 +36,11 @@ type WhyResponse = {
   readonly unasked?: readonly UnaskedBroker[];
 };
 
+/** An admin server's response, or a sentence that says why it could not be asked. */
+type AdminResult =
+  | { readonly kind: 'response'; readonly response: WhyResponse }
+  | { readonly kind: 'failure'; readonly sentence: string };
+
 /** None of the admin servers is reachable. */
 export class NoAdminServerError extends UserError {}
 
@@ -87,25 +92,20 @@ export async function askAdminServers(
 ): Promise<WhyAnswer> {
   const admins = urls.split(',').map((it) => it.trim());
   const results = await Promise.all(admins.map((it) => askAdminServer(it, name, user)));
-  const responses = results.filter((it) => typeof it !== 'string');
-  const failures = results.filter((it) => typeof it === 'string');
+  const responses = results.flatMap((it) => (it.kind === 'response' ? it.response : []));
+  const failures = results.flatMap((it) => (it.kind === 'failure' ? it.sentence : []));
   if (responses.length === 0) throw new NoAdminServerError(failures.join('\n'));
-  const dead = results.flatMap((it, i) => {
-    if (typeof it !== 'string' || name !== undefined) return [];
-    return explanation(
-      'broker',
-      admins[i]!,
-      [{ cause: 'brokerUnreachable', sentence: it }],
-      '',
-      [],
-    );
+  const unreachable = results.flatMap((it, i) => {
+    if (it.kind === 'response' || name !== undefined) return [];
+    const reason = { cause: 'brokerUnreachable', sentence: it.sentence } as const;
+    return explanation('broker', admins[i]!, [reason], '', []);
   });
   // A broker counts as asked if any admin server has reached it, or is its own.
   const isUnasked = ({ nodeId }: UnaskedBroker): boolean =>
     responses.every((it) => it.unasked?.some((other) => other.nodeId === nodeId));
   const unasked = (responses[0]!.unasked ?? []).filter(isUnasked).map((it) => it.sentence);
   return {
-    explanations: [...dead, ...merge(responses)],
+    explanations: [...unreachable, ...merge(responses)],
     omittedCount: Math.max(
       ...responses.map((it) => (it.count ?? 0) - (it.explanations?.length ?? 0)),
     ),
@@ -134,12 +134,12 @@ function merge(responses: readonly WhyResponse[]): Explanation[] {
   return [...bySubject.values()].flat();
 }
 
-/** Returns the response of one admin server, or the reason why it cannot be reached. */
+/** @throws {UserError} If the admin server refuses the request, as for a wrong password. */
 async function askAdminServer(
   admin: string,
   name: string | undefined,
   user: string | undefined,
-): Promise<WhyResponse | string> {
+): Promise<AdminResult> {
   const query = name === undefined ? 'stuck=true' : `name=${encodeURIComponent(name)}`;
   const login = user === undefined ? null : parseUser(user, process.env);
   const headers =
@@ -157,15 +157,20 @@ async function askAdminServer(
     const isUnknownName = status === 404 && parseAdminBody(text, 'unasked') !== null;
     if (status === 200 || isUnknownName) {
       const body = parseAdminBody<WhyResponse>(text, isUnknownName ? 'error' : 'explanations');
-      return body ?? describeForeignResponse(admin, status);
+      if (body === null) return failure(describeForeignResponse(admin, status));
+      return { kind: 'response', response: body };
     }
     const message = adminErrorOf(text);
-    if (message === null) return describeForeignResponse(admin, status);
+    if (message === null) return failure(describeForeignResponse(admin, status));
     const error = `${admin}: ${message}`;
-    if (status === 503) return error;
+    if (status === 503) return failure(error);
     throw new UserError(error);
   } catch (error) {
-    if (error instanceof AdminUnreachableError) return error.message;
+    if (error instanceof AdminUnreachableError) return failure(error.message);
     throw error;
   }
+}
+
+function failure(sentence: string): AdminResult {
+  return { kind: 'failure', sentence };
 }

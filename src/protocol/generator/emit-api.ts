@@ -6,6 +6,16 @@ import { defaultValue } from './emit-types.ts';
 import type { Field, Message } from './parse-schema.ts';
 import type { ApiRow } from './tables.ts';
 
+/** The server's or the client's `Api` object. */
+type ApiObject = {
+  readonly variable: string;
+  readonly type: string;
+  readonly reads: Message;
+  readonly writes: Message;
+  /** The properties that only this side has, as source text. */
+  readonly extraLines: readonly string[];
+};
+
 export function variableOf(apiName: string): string {
   return apiName[0]!.toLowerCase() + apiName.slice(1);
 }
@@ -13,11 +23,11 @@ export function variableOf(apiName: string): string {
 export function emitApi(row: ApiRow, request: Message, response: Message): string[] {
   const { key, name, minVersion, implementedVersion: maxVersion } = row;
   const facts = `  key: ${key}, name: '${name}', minVersion: ${minVersion}, maxVersion: ${maxVersion},`;
-  const emitSide = (side: string, incoming: string, outgoing: string, more: string[]): string[] => [
-    `export const ${variableOf(name)}${side} = {`,
+  const emitObject = ({ variable, type, reads, writes, extraLines }: ApiObject): string[] => [
+    `export const ${variable}: ${type} = {`,
     facts,
-    `  read: read${incoming}, write: write${outgoing},`,
-    ...more,
+    `  read: read${reads.name}, write: write${writes.name},`,
+    ...extraLines,
     '};',
     '',
   ];
@@ -32,10 +42,21 @@ export function emitApi(row: ApiRow, request: Message, response: Message): strin
     serverType += ` & WithErrorResponse<${response.name}>`;
     serverFacts.push(`  errorResponse: ${emitErrorResponse(response)},`);
   }
-  return [
-    ...emitSide(`Api: ${serverType}`, request.name, response.name, serverFacts),
-    ...emitSide(`: Api<${response.name}, ${request.name}>`, response.name, request.name, []),
-  ];
+  const server = emitObject({
+    variable: `${variableOf(name)}Api`,
+    type: serverType,
+    reads: request,
+    writes: response,
+    extraLines: serverFacts,
+  });
+  const client = emitObject({
+    variable: variableOf(name),
+    type: `Api<${response.name}, ${request.name}>`,
+    reads: response,
+    writes: request,
+    extraLines: [],
+  });
+  return [...server, ...client];
 }
 
 function throttleTimeFirstSince({ fields: [first] }: Message): number {
