@@ -8,7 +8,7 @@ import {
   exitLike,
   runInForeground,
   TERMINATION_SIGNALS,
-} from '../../testing/run/foreground-command.ts';
+} from '../../platform/process/foreground-command.ts';
 import { printNote } from '../output.ts';
 import { Progress } from '../progress.ts';
 

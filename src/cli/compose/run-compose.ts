@@ -17,7 +17,7 @@ import {
 import { entersContainers, guardEntry, isHarmless } from '../../containers/docker/data-guard.ts';
 import { findCompose, listContainers } from '../../containers/docker/docker-cli.ts';
 import { openWorkDirectory } from '../../containers/docker/work-directory.ts';
-import { type ExitStatus, exitLike } from '../../testing/run/foreground-command.ts';
+import { type ExitStatus, exitLike } from '../../platform/process/foreground-command.ts';
 import { runInProject } from './run-in-project.ts';
 import { run } from './run-steps.ts';
 

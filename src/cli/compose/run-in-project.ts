@@ -33,7 +33,7 @@ import type { ServicePlan } from '../../containers/docker/project-plan.ts';
 import { withUsedProfiles } from '../../containers/docker/used-profiles.ts';
 import { pruneGeneratedFiles, writeGeneratedFile } from '../../containers/docker/work-directory.ts';
 import { parseShortWaits, SHORT_WAITS_VARIABLE } from '../../start/short-waits.ts';
-import type { ExitStatus } from '../../testing/run/foreground-command.ts';
+import type { ExitStatus } from '../../platform/process/foreground-command.ts';
 import { printNote } from '../output.ts';
 import { composeWords, orOffline } from './invocation.ts';
 import { planContainers } from './plan-containers.ts';

@@ -6,7 +6,7 @@ import {
   type ExitStatus,
   INTERRUPTS,
   runInForeground,
-} from '../../testing/run/foreground-command.ts';
+} from '../../platform/process/foreground-command.ts';
 import { printNote } from '../output.ts';
 import type { Invocation } from './invocation.ts';
 

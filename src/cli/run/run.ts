@@ -2,14 +2,14 @@
 import { messageOf } from '../../base/error-message.ts';
 import type { ClusterFacts } from '../../broker/core/why/node-facts.ts';
 import { subscribeToClientEvents } from '../../broker/runtime/client-event-channel.ts';
-import { waitAtMost } from '../../platform/timers.ts';
-import { type CommandRun, runCommand } from '../../testing/run/command-run.ts';
 import {
   EXIT_CODE_NOT_FOUND,
   exitLike,
   statusText,
   TERMINATION_SIGNALS,
-} from '../../testing/run/foreground-command.ts';
+} from '../../platform/process/foreground-command.ts';
+import { waitAtMost } from '../../platform/timers.ts';
+import { type CommandRun, runCommand } from '../../testing/run/command-run.ts';
 import { beginReport, publishReport } from '../../testing/run/report/publish.ts';
 import type {
   AuditSettings,

@@ -1,11 +1,15 @@
 /** One run of the command against a broker that is ready, with what the options put around it. */
 
+import {
+  type ExitStatus,
+  INTERRUPTS,
+  runInForeground,
+} from '../../platform/process/foreground-command.ts';
 import { nowMs } from '../../platform/real-time.ts';
 import { isAccepted } from '../verdict/findings/acceptance.ts';
 import type { AuditReport } from '../verdict/findings/report-types.ts';
 import type { Ending } from '../verdict/judge/trial.ts';
 import { BrokerWatch, type Observed } from './broker-watch.ts';
-import { type ExitStatus, INTERRUPTS, runInForeground } from './foreground-command.ts';
 import { OutputFile } from './output-file.ts';
 import type { RunBroker, RunPlan, RunSettings } from './run-settings.ts';
 import { testCacheAdvice } from './test-cache-advice.ts';

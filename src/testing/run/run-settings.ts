@@ -1,10 +1,10 @@
 /** What a run of a command needs from its caller: the settings, a way to start brokers, and a place to print. */
 import type { Login } from '../../client/caller-authorization.ts';
 import type { ClientOptions } from '../../client/client.ts';
+import type { CommandOutput } from '../../platform/process/foreground-command.ts';
 import type { ChaosKind } from '../verdict/faults/chaos-kinds.ts';
 import type { Ending, Seen } from '../verdict/judge/trial.ts';
 import type { BrokerSource, ChaosPlan, WatchPlan } from './broker-watch.ts';
-import type { CommandOutput } from './foreground-command.ts';
 
 /** Each key, or each value, of the topic `input` must appear in one of `outputs`. */
 export type Relation = {

@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeAll, expect, it } from 'vitest';
-import { runInForeground } from '../../../src/testing/run/foreground-command.ts';
+import { runInForeground } from '../../../src/platform/process/foreground-command.ts';
 import { accepts } from '../../support/accepts.js';
 import { waitUntil } from '../../support/progress.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';

@@ -8,7 +8,7 @@ import {
   runProcessSync,
   startProcess,
 } from '../../../src/platform/process/child-process.ts';
-import { runInForeground } from '../../../src/testing/run/foreground-command.ts';
+import { runInForeground } from '../../../src/platform/process/foreground-command.ts';
 import { OutputFile } from '../../../src/testing/run/output-file.ts';
 import { accepts } from '../../support/accepts.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';

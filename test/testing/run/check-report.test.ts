@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { withoutCommands } from '../../../src/base/text/workflow-commands.ts';
-import { runInForeground } from '../../../src/testing/run/foreground-command.ts';
+import { runInForeground } from '../../../src/platform/process/foreground-command.ts';
 import { OUTPUT_BYTES_MAX, OutputFile } from '../../../src/testing/run/output-file.ts';
 import type { NeverTried } from '../../../src/testing/run/report/never-tried.ts';
 import { storyOf } from '../../../src/testing/run/report/record-story.ts';

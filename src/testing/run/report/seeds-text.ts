@@ -1,9 +1,9 @@
 /** Puts the runs of `odradek run --chaos` into words. */
 
 import { durationText, formatCount } from '../../../broker/core/why/formatting.ts';
+import { statusText } from '../../../platform/process/foreground-command.ts';
 import type { SeedTrial } from '../../verdict/judge/outcome.ts';
 import type { Trial } from '../../verdict/judge/trial.ts';
-import { statusText } from '../foreground-command.ts';
 import { reportText } from './report-text.ts';
 import { runName } from './verdict.ts';
 

@@ -2,6 +2,7 @@
 
 import { messageOf } from '../../../base/error-message.ts';
 import { durationText, formatCount } from '../../../broker/core/why/formatting.ts';
+import type { ExitStatus } from '../../../platform/process/foreground-command.ts';
 import { nowMs } from '../../../platform/real-time.ts';
 import type { ChaosKind } from '../../verdict/faults/chaos-kinds.ts';
 import { type Fault, kindOf, WHOLE_RUN_MS } from '../../verdict/faults/fault.ts';
@@ -22,7 +23,6 @@ import { abandonedWriteFinding } from '../../verdict/rules/comparison-rules.ts';
 import { attemptsWithPause } from '../../verdict/search/hidden-writes.ts';
 import { type Attempt, type Miss, PointQueue } from '../../verdict/search/point-queue.ts';
 import { type Point, planPoints } from '../../verdict/search/points.ts';
-import type { ExitStatus } from '../foreground-command.ts';
 import { publishCheck } from '../report/check-report.ts';
 import { endingText, missOf, progressLine } from '../report/check-text.ts';
 import { type Progress, pointResults, type SettledAttempt } from '../report/point-results.ts';

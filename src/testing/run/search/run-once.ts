@@ -1,11 +1,11 @@
 /** One run of a search, with a broker of its own. */
 
 import { UserError } from '../../../base/user-error.ts';
+import { EXIT_CODE_NOT_FOUND } from '../../../platform/process/foreground-command.ts';
 import { kindOf } from '../../verdict/faults/fault.ts';
 import type { ChaosFault } from '../../verdict/faults/fault-text.ts';
 import type { Ending, Seen } from '../../verdict/judge/trial.ts';
 import { runCommand } from '../command-run.ts';
-import { EXIT_CODE_NOT_FOUND } from '../foreground-command.ts';
 import { runName } from '../report/verdict.ts';
 import type { RunBroker, RunPlan, RunSettings } from '../run-settings.ts';
 

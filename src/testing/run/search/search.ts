@@ -1,7 +1,7 @@
 /** The loop of `odradek run --chaos` and `--check`. They differ in their plan: a list of seeds, or of points. */
 
+import type { ExitStatus } from '../../../platform/process/foreground-command.ts';
 import type { Trial } from '../../verdict/judge/trial.ts';
-import type { ExitStatus } from '../foreground-command.ts';
 import { InterruptedError } from './run-once.ts';
 import type { Runs, Step } from './runs.ts';
 

@@ -2,6 +2,7 @@
 
 import { messageOf } from '../../../base/error-message.ts';
 import { formatCount } from '../../../broker/core/why/formatting.ts';
+import type { ExitStatus } from '../../../platform/process/foreground-command.ts';
 import { type Fault, kindOf } from '../../verdict/faults/fault.ts';
 import { type FaultForm, faultOf } from '../../verdict/faults/fault-form.ts';
 import { type SeedTrial, withOutcome, worstOf } from '../../verdict/judge/outcome.ts';
@@ -9,7 +10,6 @@ import { surveyRun, surveySeedFailure } from '../../verdict/judge/survey.ts';
 import { judge } from '../../verdict/judge/table.ts';
 import type { Trial } from '../../verdict/judge/trial.ts';
 import { reduceFaults } from '../../verdict/search/reduce.ts';
-import type { ExitStatus } from '../foreground-command.ts';
 import { findingLines } from '../report/audit-text.ts';
 import { DistinctFindings } from '../report/distinct-findings.ts';
 import { beginReport } from '../report/publish.ts';

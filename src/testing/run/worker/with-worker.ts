@@ -2,12 +2,12 @@
 
 import { Admin } from '../../../client/admin/admin.ts';
 import { Client, type ClientOptions } from '../../../client/client.ts';
+import { type CommandOutput, INTERRUPTS } from '../../../platform/process/foreground-command.ts';
 import { nowMs } from '../../../platform/real-time.ts';
 import { sleep } from '../../../platform/timers.ts';
 import { TestingClient } from '../../api/testing-client.ts';
 import { CLIENT_ID } from '../../client-id.ts';
 import type { AuditFinding } from '../../verdict/findings/report-types.ts';
-import { type CommandOutput, INTERRUPTS } from '../foreground-command.ts';
 import type { AuditSettings } from '../run-settings.ts';
 import { RelationCheck } from './relation-check.ts';
 import { Supervisor } from './supervisor.ts';

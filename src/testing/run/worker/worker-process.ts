@@ -6,9 +6,9 @@ import {
   startProcess,
 } from '../../../platform/process/child-process.ts';
 import { exitText } from '../../../platform/process/exit-text.ts';
+import type { CommandOutput } from '../../../platform/process/foreground-command.ts';
 import { nowMs } from '../../../platform/real-time.ts';
 import { sleep } from '../../../platform/timers.ts';
-import type { CommandOutput } from '../foreground-command.ts';
 
 const SHUTDOWN_MS_MAX = 10_000;
 const POLL_INTERVAL_MS = 20;

@@ -4,17 +4,17 @@ import { writeSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { constants } from 'node:os';
 import { isatty } from 'node:tty';
+import { clearTimeout, setTimeout } from '../real-time.ts';
+import { waitAtMost } from '../timers.ts';
 import {
   AS_TREE,
   type ChildProcess,
   type StdioOptions,
   signalTree,
   startProcess,
-} from '../../platform/process/child-process.ts';
-import { exitText } from '../../platform/process/exit-text.ts';
-import { isForegroundScript, onPackageManagerExit } from '../../platform/process/parent-exit.ts';
-import { clearTimeout, setTimeout } from '../../platform/real-time.ts';
-import { waitAtMost } from '../../platform/timers.ts';
+} from './child-process.ts';
+import { exitText } from './exit-text.ts';
+import { isForegroundScript, onPackageManagerExit } from './parent-exit.ts';
 
 /** An exit code, or the signal that ended a process. */
 export type ExitStatus = number | NodeJS.Signals;
