@@ -1,9 +1,9 @@
-/** The ways in which a replaced container fails. */
+/**
+ * The ways in which a replaced container fails. A plain `RefusalError` means that a container or a command needs what only a
+ * real container has, whether the interpreter or this layer has found that out.
+ */
 import { UserError } from '../base/user-error.ts';
 import { RefusalError } from '../interpreter/errors.ts';
-
-/** A container or a command needs what only a real container has. That includes whatever the interpreter refuses. */
-export { RefusalError as NeedsDockerError };
 
 /** A server has rejected a setting. The real image gets a try if there is a daemon, but may reject it too. */
 export class RejectedSettingError extends RefusalError {}

@@ -1,4 +1,7 @@
 import { UserError } from '../base/user-error.ts';
 
-/** A script needs what is not imitated here. The error ends the whole script, and its message completes "because …". */
+/**
+ * A script, or the container in which it runs, needs something that Odradek does not imitate. The error ends the whole script,
+ * and its message completes "because …".
+ */
 export class RefusalError extends UserError {}

@@ -1,9 +1,9 @@
 /** A service's files. A mounted file of the host is read on first use, and every change stays in memory. */
 import { existsSync, readdirSync, readFileSync, realpathSync, type Stats, statSync } from 'node:fs';
 import { join, posix, sep } from 'node:path';
+import { RefusalError } from '../../interpreter/errors.ts';
 import { FILES_BYTES_MAX } from '../../interpreter/limits.ts';
 import type { Mode } from '../../interpreter/machine.ts';
-import { NeedsDockerError } from '../errors.ts';
 import { MemoryFiles, modeFrom } from '../image/memory-files.ts';
 import type { ComposeMount } from './file/service.ts';
 
@@ -146,7 +146,7 @@ export class MountedFiles extends MemoryFiles {
     if (!found?.stats.isFile()) return null;
     return () => {
       if (found.stats.size > FILES_BYTES_MAX)
-        throw new NeedsDockerError(`its file ${path} exceeds ${FILES_BYTES_MAX / 2 ** 20} MiB`);
+        throw new RefusalError(`its file ${path} exceeds ${FILES_BYTES_MAX / 2 ** 20} MiB`);
       this.readPaths.add(path);
       return readFileSync(found.hostPath);
     };
@@ -191,7 +191,7 @@ export class MountedFiles extends MemoryFiles {
         for (const it of listedEntries(found.hostPath)) visit(posix.join(path, it));
       } else if (this.has(path)) paths.push(path);
       if (paths.length > LISTED_FILES_MAX)
-        throw new NeedsDockerError(`it mounts more than ${LISTED_FILES_MAX} files`);
+        throw new RefusalError(`it mounts more than ${LISTED_FILES_MAX} files`);
     };
     for (const [target] of this.sources) visit(target);
     return paths;

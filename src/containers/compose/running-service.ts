@@ -3,12 +3,8 @@ import { once } from 'node:events';
 import { posix } from 'node:path';
 import { findCause, messageOf } from '../../base/error-message.ts';
 import { UserError } from '../../base/user-error.ts';
-import {
-  ClusterPropertyError,
-  MissingFileError,
-  NeedsDockerError,
-  RejectedSettingError,
-} from '../errors.ts';
+import { RefusalError } from '../../interpreter/errors.ts';
+import { ClusterPropertyError, MissingFileError, RejectedSettingError } from '../errors.ts';
 import { runProgram } from '../shell/shell.ts';
 import type { Container } from '../stack/container.ts';
 import type { Stack } from '../stack/stack.ts';
@@ -111,8 +107,7 @@ export class RunningService {
         ...(CREATES.test(healthCheck.join(' ')) ? [healthCheck] : []),
       ]) {
         const code = await watch.inTime(runProgram(words, container.newProcess({}, write, write)));
-        if (code !== 0)
-          throw new NeedsDockerError(`its hook or health check exited with code ${code}`);
+        if (code !== 0) throw new RefusalError(`its hook or health check exited with code ${code}`);
       }
       await watch.inTime(watch.untilQuiet());
     });
@@ -174,7 +169,7 @@ export class RunningService {
       const reason = messageOf(error);
       const output = this.lastOutput.replace(`\n  ${reason.slice(0, 300)}`, '');
       const needsShell =
-        error instanceof NeedsDockerError &&
+        error instanceof RefusalError &&
         !(error instanceof RejectedSettingError) &&
         (this.isServer || !(error instanceof ClusterPropertyError));
       const isOldData =

@@ -6,9 +6,9 @@
 import { createHash } from 'node:crypto';
 import { basename, resolve } from 'node:path/posix';
 import { anyOf } from '../../base/text/any-of.ts';
+import { RefusalError } from '../../interpreter/errors.ts';
 import { durationMsOf, print } from '../../interpreter/utilities.ts';
 import { sleep, waitAtMost, yieldToEventLoop } from '../../platform/timers.ts';
-import { NeedsDockerError } from '../errors.ts';
 import { methodOf } from '../shell/http-clients.ts';
 import type { Process, Program, Supervisor } from '../shell/process.ts';
 import type { MountedFiles } from './mounted-files.ts';
@@ -131,7 +131,7 @@ export class ScriptWatch {
   async inTime<Result>(work: Promise<Result>): Promise<Result> {
     if (await waitAtMost(work, SET_UP_MS_MAX)) return work;
     const last = this.lastProgram && ` (its last client was ${this.lastProgram})`;
-    throw new NeedsDockerError(`it is not ready after ${SET_UP_MS_MAX / 1000} s${last}`);
+    throw new RefusalError(`it is not ready after ${SET_UP_MS_MAX / 1000} s${last}`);
   }
 
   get hasRunClient(): boolean {
@@ -208,9 +208,7 @@ export class ScriptWatch {
     const count = (this.failureCounts.get(line) ?? 0) + 1;
     this.failureCounts.set(line, count);
     if (count === FAILURES_MAX)
-      throw new NeedsDockerError(
-        `it waits for a command that has failed ${count} times (${problem})`,
-      );
+      throw new RefusalError(`it waits for a command that has failed ${count} times (${problem})`);
     return code;
   }
 }

@@ -4,7 +4,7 @@ import { MountedFiles } from '../compose/mounted-files.ts';
 import { addressedHosts, type PlannedService, STARTS_SERVER } from '../compose/roles.ts';
 import { scriptText } from '../compose/script-text.ts';
 import { imageOf } from '../compose/service-image.ts';
-import { NeedsDockerError } from '../errors.ts';
+import { RefusalError } from '../../interpreter/errors.ts';
 import { DEBEZIUM_KAFKA, findImage, type ServiceKind, splitReference } from '../image/images.ts';
 import { parseServers } from '../image/server-list.ts';
 import { settingOf } from './clusters.ts';
@@ -91,7 +91,7 @@ export function mentionsInFiles({ mounts }: PlannedService, { hosts }: PlannedSe
       );
   } catch (error) {
     // A file that cannot be read may name it.
-    if (error instanceof NeedsDockerError || (error as NodeJS.ErrnoException).syscall) return true;
+    if (error instanceof RefusalError || (error as NodeJS.ErrnoException).syscall) return true;
     throw error;
   }
 }

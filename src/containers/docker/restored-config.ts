@@ -2,7 +2,7 @@
 import { parseProperties } from '../../base/text/properties.ts';
 import { MountedFiles } from '../compose/mounted-files.ts';
 import { imageOf } from '../compose/service-image.ts';
-import { NeedsDockerError } from '../errors.ts';
+import { RefusalError } from '../../interpreter/errors.ts';
 import { isBitnami } from '../image/images.ts';
 import { findUnreadBrokerFile } from '../image/unread-files.ts';
 import type { DataAccess } from './hidden-data.ts';
@@ -31,7 +31,7 @@ export function restoredConfig(
     const read = isRead ? BITNAMI_CONFIG : undefined;
     return { read, unread: findUnreadBrokerFile(files.paths.filter((it) => it !== read)) };
   } catch (error) {
-    if (error instanceof NeedsDockerError || (error as NodeJS.ErrnoException).syscall)
+    if (error instanceof RefusalError || (error as NodeJS.ErrnoException).syscall)
       return { unread: `any config in ${[...restored.keys()].join(', ')}` };
     throw error;
   }

@@ -3,9 +3,9 @@
  * their paths. Explicit configs take precedence over those two.
  */
 import { UserError } from '../../base/user-error.ts';
+import { RefusalError } from '../../interpreter/errors.ts';
 import type { Environment } from '../../platform/config/config-sources.ts';
 import { JAAS_FILE_PROPERTY } from '../../platform/config/java-options.ts';
-import { NeedsDockerError } from '../errors.ts';
 import type { ContainerFiles, Warn } from './container-files.ts';
 
 export const BITNAMI_TLS_VARIABLE: RegExp =
@@ -38,7 +38,7 @@ export function withBitnamiFileVariables(
     try {
       result[name] = files.readText(path).replace(/\n+$/, '');
     } catch (error) {
-      if (!(error instanceof UserError) || error instanceof NeedsDockerError) throw error;
+      if (!(error instanceof UserError) || error instanceof RefusalError) throw error;
       warn(`${variable} is ignored: ${error.message}`);
     }
   }

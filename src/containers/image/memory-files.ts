@@ -4,9 +4,10 @@ import type * as Tar from 'tar';
 import { loadPackage } from '../../base/load-package.ts';
 import { decodeText } from '../../base/text/decode-text.ts';
 import { UserError } from '../../base/user-error.ts';
+import { RefusalError } from '../../interpreter/errors.ts';
 import { FILES_BYTES_MAX } from '../../interpreter/limits.ts';
 import type { Mode } from '../../interpreter/machine.ts';
-import { MissingFileError, NeedsDockerError } from '../errors.ts';
+import { MissingFileError } from '../errors.ts';
 import type { ContainerFiles, Mount } from './container-files.ts';
 
 const BLOCK_BYTES = 512;
@@ -103,7 +104,7 @@ export class MemoryFiles implements ContainerFiles {
 
   append(path: string, content: Buffer): void {
     if (this.sizeBytes + content.length > FILES_BYTES_MAX)
-      throw new NeedsDockerError(`its files exceed ${FILES_BYTES_MAX / 2 ** 20} MiB`);
+      throw new RefusalError(`its files exceed ${FILES_BYTES_MAX / 2 ** 20} MiB`);
     this.sizeBytes += content.length;
     this.sizeByPath.set(path, (this.sizeOf(path) ?? 0) + content.length);
     if (!this.has(path)) this.chunksByPath.set(path, []);

@@ -5,6 +5,7 @@
 import { basename, dirname } from 'node:path/posix';
 import { loadPackage } from '../../base/load-package.ts';
 import { UserError } from '../../base/user-error.ts';
+import { RefusalError } from '../../interpreter/errors.ts';
 import type { Environment } from '../../platform/config/config-sources.ts';
 import { propertiesFromEnvironment } from '../../platform/config/environment.ts';
 import { findBrokerDefinition } from '../../protocol/config/config-definitions.ts';
@@ -16,7 +17,6 @@ import {
   configText,
 } from '../../protocol/config/redpanda-properties.ts';
 import { type NodeOptions, WILDCARD_ADVERTISED_HOST } from '../../start/node-properties.ts';
-import { NeedsDockerError } from '../errors.ts';
 import type { ContainerFiles, Warn } from './container-files.ts';
 import { entriesOf } from './container-listeners.ts';
 import { forceLogDir, readStoredIds, warnOfUnusedVolumes } from './data-volumes.ts';
@@ -138,8 +138,7 @@ function readSecurity(
   files: ContainerFiles,
 ): RedpandaSecurity | undefined {
   const redpanda: Record<string, unknown> = { ...tableOf(config['redpanda']), ...cluster };
-  const refuse = (name: string): Error =>
-    new NeedsDockerError(`it has the security setting ${name}`);
+  const refuse = (name: string): Error => new RefusalError(`it has the security setting ${name}`);
   for (const [name = '', text = ''] of sets.map((it) => it.split(/=(.*)/s))) {
     const key = name.replace(/^redpanda\./, '');
     if (SECURITY_SETTING.test(key)) redpanda[key] = (loadPackage('yaml') as Yaml).parse(text);

@@ -1,8 +1,8 @@
 /** Translates Redpanda's SASL, TLS and authorization to broker configs, and to the protection of its HTTP ports. */
 import { resolve } from 'node:path/posix';
+import { RefusalError } from '../../interpreter/errors.ts';
 import { DEFAULT_PORT } from '../../protocol/config/endpoints.ts';
 import { SCRAM_MODULE } from '../../protocol/sasl/login-modules.ts';
-import { NeedsDockerError } from '../errors.ts';
 import type { ContainerFiles } from './container-files.ts';
 import { isOn, listOf, type Table, tableOf } from './yaml-tables.ts';
 
@@ -45,7 +45,7 @@ export function redpandaSecurity(
     ['http_authentication', 'BASIC'],
   ] as const)
     if (String(node[key] ?? usual) !== usual)
-      throw new NeedsDockerError(`it sets ${key} to ${node[key]}`);
+      throw new RefusalError(`it sets ${key} to ${node[key]}`);
   const properties = new Map<string, string>();
   const protocols = listeners.map(({ name, port }) => {
     const entry =
@@ -89,7 +89,7 @@ function authenticates(
 ): boolean | undefined {
   if (!method) return undefined;
   if (method !== supported && method !== 'none')
-    throw new NeedsDockerError(`it uses the authentication method ${method}`);
+    throw new RefusalError(`it uses the authentication method ${method}`);
   return method === supported;
 }
 
@@ -103,9 +103,9 @@ function findTls(entries: unknown, listener: unknown, files: ContainerFiles): Tl
   const unknown = Object.keys(entry).find(
     (it) => !/^(?:name|enabled|require_client_auth|(?:key|cert|truststore)_file)$/.test(it),
   );
-  if (unknown !== undefined) throw new NeedsDockerError(`it has the TLS setting ${unknown}`);
+  if (unknown !== undefined) throw new RefusalError(`it has the TLS setting ${unknown}`);
   const read = (key: string): string => {
-    if (!entry[key]) throw new NeedsDockerError(`its TLS settings have no ${key}`);
+    if (!entry[key]) throw new RefusalError(`its TLS settings have no ${key}`);
     return files.readText(resolve('/', String(entry[key])));
   };
   const requestCert = isOn(entry['require_client_auth']);

@@ -9,7 +9,7 @@ import { parseProperties } from '../../base/text/properties.ts';
 import { unsupported } from '../../interpreter/process.ts';
 import { matchArgs } from '../../interpreter/utilities.ts';
 import { DEFAULT_PORT } from '../../protocol/config/endpoints.ts';
-import { NeedsDockerError } from '../errors.ts';
+import { RefusalError } from '../../interpreter/errors.ts';
 import { KAFKA_ENTRY_POINT, REDPANDA_ENTRY_POINT } from '../image/images.ts';
 import { REDPANDA_CONFIG_FILE } from '../image/redpanda-options.ts';
 import { parseZookeeperConnect } from '../image/server-list.ts';
@@ -128,7 +128,7 @@ export function findImageProgram(path: string, { machine }: Process): Program | 
 
 function startupOf({ startup }: Process): Startup {
   if (startup !== null) return startup;
-  throw new NeedsDockerError('it formats or starts a broker outside of the start script');
+  throw new RefusalError('it formats or starts a broker outside of the start script');
 }
 
 /** The `run` scripts of Apache's and Confluent's images pass each argument to `export`. */

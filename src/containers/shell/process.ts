@@ -1,6 +1,6 @@
 /** A process of the interpreter in a replaced container, which also reaches the servers of its stack. */
 import type * as Interpreter from '../../interpreter/process.ts';
-import { NeedsDockerError } from '../errors.ts';
+import { RefusalError } from '../../interpreter/errors.ts';
 import type { Endpoint, KafkaAccess, Machine, Startup } from './machine.ts';
 
 export type Process = Omit<Interpreter.Process, 'machine' | 'startup'> & {
@@ -39,6 +39,6 @@ export function isListening(host: string, port: string, process: Reach): boolean
 /** Returns null for a closed port, and refuses a host outside the stack. */
 export function findEndpoint(host: string, port: string, { machine }: Reach): Endpoint | null {
   const endpoint = machine.resolve(host, Number(port));
-  if (endpoint === 'unknown') throw new NeedsDockerError(`it connects to the host ${host}`);
+  if (endpoint === 'unknown') throw new RefusalError(`it connects to the host ${host}`);
   return endpoint === 'closed' ? null : endpoint;
 }

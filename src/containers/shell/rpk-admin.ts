@@ -2,9 +2,10 @@
 import { extname } from 'node:path/posix';
 import { parseArgs } from 'node:util';
 import { decodeText } from '../../base/text/decode-text.ts';
+import { RefusalError } from '../../interpreter/errors.ts';
 import { readFile, unsupported } from '../../interpreter/process.ts';
 import { clusterProperties } from '../../protocol/config/redpanda-properties.ts';
-import { ClusterPropertyError, NeedsDockerError } from '../errors.ts';
+import { ClusterPropertyError } from '../errors.ts';
 import { findPropertyRefusal, parseAssignment } from './cluster-property.ts';
 import { curl } from './http-clients.ts';
 import { findEndpoint, type Process } from './process.ts';
@@ -73,7 +74,7 @@ async function setProperty(
 ): Promise<number> {
   const [host = '', port = '9644'] = admin.replace(/^http:\/\//, '').split(/[:,]/);
   const launch = findEndpoint(host, port, process)?.launch;
-  if (launch === undefined) throw new NeedsDockerError(`it finds no admin API at ${host}:${port}`);
+  if (launch === undefined) throw new RefusalError(`it finds no admin API at ${host}:${port}`);
   const present = clusterProperties((key) => launch.nodes.config.text(key));
   const refusal = findPropertyRefusal(parseAssignment(operands), present);
   if (refusal !== null) throw new ClusterPropertyError(`it ${refusal}`);

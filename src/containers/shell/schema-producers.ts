@@ -1,12 +1,12 @@
 /** Confluent's console producers for schemas. Like the real scripts, each runs Kafka's console producer with a line reader. */
 
+import { RefusalError } from '../../interpreter/errors.ts';
 import { inputOf, unsupported } from '../../interpreter/process.ts';
 import {
   CONSOLE_READER_PROPERTY,
   CONSOLE_READERS,
   UNENCODED_LINE,
 } from '../../schema/core/console-readers.ts';
-import { NeedsDockerError } from '../errors.ts';
 import { findEndpoint, type Process, type Program } from './process.ts';
 import { runKafkaTool } from './tools.ts';
 
@@ -22,7 +22,7 @@ function producerWith(tool: string, className: string): Program {
     const input = process.input();
     // Odradek's producer removes a byte-order mark, and Java takes it for a part of the first line.
     if (/^(?:\xef\xbb\xbf|\xff\xfe|\xfe\xff)/.test(input.toString('latin1', 0, 3)))
-      throw new NeedsDockerError(`it gives \`${tool}\` a text with a byte-order mark`);
+      throw new RefusalError(`it gives \`${tool}\` a text with a byte-order mark`);
     let errors = '';
     const status = await runKafkaTool(PRODUCER, [...args, '--line-reader', className], {
       ...process,
@@ -34,7 +34,7 @@ function producerWith(tool: string, className: string): Program {
     });
     const problem = errors.split('\n').find((it) => it.includes(UNENCODED_LINE));
     if (problem === undefined) return status;
-    throw new NeedsDockerError(`its \`${tool}\` ${problem.slice(problem.indexOf(UNENCODED_LINE))}`);
+    throw new RefusalError(`its \`${tool}\` ${problem.slice(problem.indexOf(UNENCODED_LINE))}`);
   };
 }
 

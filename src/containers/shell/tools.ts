@@ -11,6 +11,7 @@ import type { Readable } from 'node:stream';
 import { decodeText } from '../../base/text/decode-text.ts';
 import { parseProperties, propertiesText } from '../../base/text/properties.ts';
 import { UserError } from '../../base/user-error.ts';
+import { RefusalError } from '../../interpreter/errors.ts';
 import { type Output, readFile, unsupported } from '../../interpreter/process.ts';
 import { startProcess } from '../../platform/process/child-process.ts';
 import { processWideOptions } from '../../platform/process/node-options.ts';
@@ -18,7 +19,6 @@ import { sleep } from '../../platform/timers.ts';
 import { DEFAULT_PORT } from '../../protocol/config/endpoints.ts';
 import { PEM_PROPERTIES } from '../../protocol/config/librdkafka-properties.ts';
 import { isLoopback } from '../../services/client-listener.ts';
-import { NeedsDockerError } from '../errors.ts';
 import { splitReference } from '../image/images.ts';
 import { parseServers, parseZookeeperConnect } from '../image/server-list.ts';
 import { runtimeVariables } from '../runtime-variables.ts';
@@ -161,7 +161,7 @@ export async function untilReachable(text: string, process: Process): Promise<En
     if (typeof it !== 'string' && (it.kind === 'kafka' || it.kind === 'forwarder')) return it;
   for (const address of text.split(',')) refuseIncomplete(address.trim());
   const unknown = servers[endpoints.indexOf('unknown')];
-  if (unknown !== undefined) throw new NeedsDockerError(`it connects to the host ${unknown.host}`);
+  if (unknown !== undefined) throw new RefusalError(`it connects to the host ${unknown.host}`);
   if (servers.some(({ host }) => machine.isStarting(host)))
     throw new UserError(
       `cannot connect to ${text}: the broker has not started, or runs in another container`,

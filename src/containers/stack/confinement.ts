@@ -9,6 +9,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, posix, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { RefusalError } from '../../interpreter/errors.ts';
 import { findJavaProperty, JAAS_FILE_PROPERTY } from '../../platform/config/java-options.ts';
 import { replaceFile } from '../../platform/files/replace-file.ts';
 import {
@@ -22,7 +23,7 @@ import {
   parseJaasFile,
 } from '../../protocol/sasl/jaas.ts';
 import { KERBEROS_MODULE } from '../../protocol/sasl/login-modules.ts';
-import { MissingFileError, NeedsDockerError } from '../errors.ts';
+import { MissingFileError } from '../errors.ts';
 import type { MemoryFiles } from '../image/memory-files.ts';
 import type { Properties } from '../shell/machine.ts';
 
@@ -66,9 +67,9 @@ export class Confinement {
     if (URL_SETTING.test(key) && text.startsWith('file:'))
       return pathToFileURL(this.copy(key, text.slice('file:'.length))).href;
     if (URL_SETTING.test(key) || PROVIDER_SETTING.test(key))
-      throw new NeedsDockerError(`it sets ${key}`);
+      throw new RefusalError(`it sets ${key}`);
     if (key.endsWith(JAAS_SETTING) && namesFiles(text))
-      throw new NeedsDockerError(`its ${key} uses Kerberos or a key store`);
+      throw new RefusalError(`its ${key} uses Kerberos or a key store`);
     return value;
   }
 
@@ -115,10 +116,9 @@ export class Confinement {
   private existing(key: string, given: string): string {
     const path = posix.resolve('/', given);
     if (this.files.has(path)) return path;
-    throw new NeedsDockerError(
-      `its ${key} names ${path}, which was not copied into the container`,
-      { cause: new MissingFileError(path) },
-    );
+    throw new RefusalError(`its ${key} names ${path}, which was not copied into the container`, {
+      cause: new MissingFileError(path),
+    });
   }
 }
 

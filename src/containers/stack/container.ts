@@ -7,7 +7,8 @@ import type { Output } from '../../interpreter/process.ts';
 import { SerialQueue } from '../../platform/serial-queue.ts';
 import { sleep, waitAtMost } from '../../platform/timers.ts';
 import type { HostAndPort } from '../../protocol/config/endpoints.ts';
-import { NeedsDockerError, RejectedSettingError } from '../errors.ts';
+import { RejectedSettingError } from '../errors.ts';
+import { RefusalError } from '../../interpreter/errors.ts';
 import type { Warn } from '../image/container-files.ts';
 import { containerRole } from '../image/container-role.ts';
 import { foreignVariableWarnings } from '../image/entry/foreign-variables.ts';
@@ -223,7 +224,7 @@ export class Container extends ContainerMachine implements Startup {
     const server = await this.queue
       .run(() => this.serve(call, signal))
       .catch((error: unknown) => {
-        if (error instanceof NeedsDockerError) throw error;
+        if (error instanceof RefusalError) throw error;
         const [reason] = messageOf(error).split('\n');
         throw new RejectedSettingError(`Odradek does not start with its settings (${reason})`, {
           cause: error,
@@ -279,7 +280,7 @@ export class Container extends ContainerMachine implements Startup {
     if (image.program === 'sshd')
       return (await import('./forwarders/sshd.ts')).startSshd(this.ports, context);
     if (kind === 'other')
-      throw new NeedsDockerError(`Odradek does not replace the server of ${image.name}`);
+      throw new RefusalError(`Odradek does not replace the server of ${image.name}`);
     // A server with a properties file of its own has bypassed the image's entry script.
     if (call.configFile === undefined)
       for (const it of foreignVariableWarnings(image, Object.fromEntries(call.variables)))

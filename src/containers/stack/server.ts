@@ -1,12 +1,13 @@
 /** What the server of a container gets from the container and its stack, and what it returns. */
 
+import { RefusalError } from '../../interpreter/errors.ts';
 import type { Step } from '../../interpreter/machine.ts';
 import type { LogLevel } from '../../platform/process/pino-logger.ts';
 import { sleep } from '../../platform/timers.ts';
 import { type HostAndPort, hostAndPortText } from '../../protocol/config/endpoints.ts';
 import type { BrokerHost } from '../../testing/host/broker-host.ts';
 import type { BrokerWatch } from '../../testing/run/broker-watch.ts';
-import { NeedsDockerError, RejectedSettingError } from '../errors.ts';
+import { RejectedSettingError } from '../errors.ts';
 import type { Warn } from '../image/container-files.ts';
 import type { Endpoint, KafkaAccess, Machine, Properties } from '../shell/machine.ts';
 import type { ToolSyntax } from '../shell/tool-syntax.ts';
@@ -33,13 +34,13 @@ export type StackSettings = {
   readonly isComplete?: boolean | undefined;
   /** Whether the stack is known to have one broker. Only then can `overrides` set its advertised listeners. */
   readonly hasOneBroker?: boolean | undefined;
-  /** Sees the configs, jars and config files of a container's broker, and throws a `NeedsDockerError` to prevent the startup. */
+  /** Sees the configs, jars and config files of a container's broker, and throws a `RefusalError` to prevent the startup. */
   readonly checkBroker?:
     | ((properties: Properties, ownFiles?: readonly string[]) => void)
     | undefined;
-  /** Sees the reason why a container is not replaced by default beside a daemon, and may throw a `NeedsDockerError`. */
+  /** Sees the reason why a container is not replaced by default beside a daemon, and may throw a `RefusalError`. */
   readonly checkOptional?: ((reason: string) => void) | undefined;
-  /** Sees each step of a start script until its server runs, and may throw a `NeedsDockerError`. */
+  /** Sees each step of a start script until its server runs, and may throw a `RefusalError`. */
   readonly checkStartStep?: ((step: Step) => void) | undefined;
   /** Returns whether a host name belongs to a container outside the stack. */
   readonly isOutside?: ((host: string, from: NetworkHost) => boolean) | undefined;
@@ -132,5 +133,5 @@ export function mayGetNeighbors({ container, settings }: ServerContext): boolean
 
 export function refuseOutside({ container, network, settings }: ServerContext, host: string): void {
   if (network.find(container, host) === undefined && settings.isOutside?.(host, container))
-    throw new NeedsDockerError(`it connects to ${host}, which is not replaced`);
+    throw new RefusalError(`it connects to ${host}, which is not replaced`);
 }

@@ -39,7 +39,7 @@ const BASIC_NODE = anyOf(
   /^(?:SingleQuoted|DoubleQuoted|AnsiCQuoted|CommandExpansion|HereDoc|HereString)$/,
 );
 
-/** Throws a `NeedsDockerError` unless the step is one of a basic start script. */
+/** Throws a `RefusalError` unless the step is one of a basic start script. */
 export function checkBasicStep(step: Step): void {
   const feature = findAdvancedFeature(step);
   if (feature !== null) refuseOptional(`its start script uses \`${feature}\``);

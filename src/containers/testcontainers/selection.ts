@@ -2,9 +2,10 @@
  * Decides which containers are replaced. Beside a daemon, the default is only a single plaintext broker, because real
  * containers cannot reach a replaced one.
  */
+
+import { RefusalError } from '../../interpreter/errors.ts';
 import { propertiesFromEnvironment } from '../../platform/config/environment.ts';
 import { isLoopback } from '../../services/client-listener.ts';
-import { NeedsDockerError } from '../errors.ts';
 import { entriesOf, listenerNameOf, protocolsOf } from '../image/container-listeners.ts';
 import { type Image, splitReference } from '../image/images.ts';
 import type { Properties } from '../shell/machine.ts';
@@ -21,7 +22,7 @@ function optional(reason: string): string {
 }
 
 export function refuseOptional(reason: string): never {
-  throw new NeedsDockerError(optional(reason));
+  throw new RefusalError(optional(reason));
 }
 
 export const ON_NETWORK: string = optional('other containers may reach it over a network');
@@ -59,13 +60,13 @@ export function findObstacle(
       return ON_NETWORK;
     checkSinglePlaintext(properties);
   } catch (error) {
-    if (!(error instanceof NeedsDockerError)) throw error;
+    if (!(error instanceof RefusalError)) throw error;
     return error.message;
   }
   return isReplacedByDefault(image) ? null : optional('its image is not replaced by default');
 }
 
-/** Throws a `NeedsDockerError` unless the broker is a single plaintext node without a jar or a config file. */
+/** Throws a `RefusalError` unless the broker is a single plaintext node without a jar or a config file. */
 export function checkSinglePlaintext(
   properties: Properties,
   ownFiles: readonly string[] = [],

@@ -1,8 +1,8 @@
 /** Tests that each security setting of Redpanda is applied or refused. */
 import { describe, expect, it } from 'vitest';
 import { STANDARD_AUTHORIZER } from '../../../src/broker/core/metadata/authorizer.ts';
-import { NeedsDockerError } from '../../../src/containers/errors.ts';
 import { redpandaOptions } from '../../../src/containers/image/redpanda-options.ts';
+import { RefusalError } from '../../../src/interpreter/errors.ts';
 import { filesOf } from './fake-container.ts';
 
 /** The settings of redpanda.yaml, of .bootstrap.yaml, and of `--set`. */
@@ -182,7 +182,7 @@ describe('the settings of Redpanda that are not translated', () => {
     [withTls({ ...TLS, require_client_auth: true }), 'have no truststore_file'],
   ])('%j needs the real image', (settings, reason) => {
     expect(() => read(settings)).toThrow(reason);
-    expect(() => read(settings)).toThrow(NeedsDockerError);
+    expect(() => read(settings)).toThrow(RefusalError);
   });
 
   const HARMLESS: readonly Settings[] = [

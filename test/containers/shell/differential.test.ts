@@ -1,9 +1,9 @@
 /** Compares the interpreter with the recorded answers of Bash and GNU's tools. `npm run suite -- shell` runs fresh scripts. */
 import { expect, it } from 'vitest';
-import { NeedsDockerError } from '../../../src/containers/errors.ts';
 import { MemoryFiles } from '../../../src/containers/image/memory-files.ts';
 import { realSystemOf } from '../../../src/containers/shell/image-files.ts';
 import { runProgram } from '../../../src/containers/shell/shell.ts';
+import { RefusalError } from '../../../src/interpreter/errors.ts';
 import { GENERATORS } from './differential/generators.ts';
 import { interpret } from './differential/outcome.ts';
 import { readRecorded } from './differential/recorded.ts';
@@ -19,7 +19,7 @@ it.each(Object.entries(GENERATORS))(
         runProgram,
         realSystemOf,
         MemoryFiles,
-        NeedsDockerError,
+        RefusalError,
       });
       if (!(mayBeRefused && 'refusal' in outcome)) expect.soft(outcome, script).toEqual(real);
     }

@@ -1,15 +1,15 @@
 /** What the differential test cannot show about the text tools: interruption, limits, and where the versions of jq differ. */
 import { expect, it } from 'vitest';
-import { NeedsDockerError } from '../../../src/containers/errors.ts';
 import { MemoryFiles } from '../../../src/containers/image/memory-files.ts';
 import { realSystemOf } from '../../../src/containers/shell/image-files.ts';
 import type { Process } from '../../../src/containers/shell/process.ts';
 import { runProgram } from '../../../src/containers/shell/shell.ts';
+import { RefusalError } from '../../../src/interpreter/errors.ts';
 import { inputOf } from '../../../src/interpreter/process.ts';
 import { FILTERS } from '../../../src/interpreter/text/filters.ts';
 import { interpret } from './differential/outcome.ts';
 
-const INTERPRETER = { runProgram, realSystemOf, MemoryFiles, NeedsDockerError };
+const INTERPRETER = { runProgram, realSystemOf, MemoryFiles, RefusalError };
 const MANY_LINES = Buffer.alloc(2 ** 25, '1\n');
 const LONG_LINE = Buffer.alloc(2 ** 20, 'a');
 

@@ -8,10 +8,10 @@ import { interpret, type Outcome } from '../../containers/shell/differential/out
 const FROZEN_MS = 30_000;
 const HOOKS = new URL('../../support/typescript.js', import.meta.url).href;
 const MODULES: readonly string[] = [
-  'errors',
-  'image/memory-files',
-  'shell/shell',
-  'shell/image-files',
+  'interpreter/errors',
+  'containers/image/memory-files',
+  'containers/shell/shell',
+  'containers/shell/image-files',
 ];
 
 export class InterpreterThread {
@@ -20,9 +20,7 @@ export class InterpreterThread {
 
   /** `folder` is the `src` or the `dist` of a checkout. */
   constructor(folder: string, extension: 'ts' | 'js') {
-    this.urls = MODULES.map(
-      (it) => pathToFileURL(join(folder, 'containers', `${it}.${extension}`)).href,
-    );
+    this.urls = MODULES.map((it) => pathToFileURL(join(folder, `${it}.${extension}`)).href);
   }
 
   async run(scripts: readonly string[]): Promise<Outcome[]> {

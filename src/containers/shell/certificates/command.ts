@@ -3,6 +3,7 @@ import { generateKeyPair, type KeyObject, X509Certificate } from 'node:crypto';
 import { promisify } from 'node:util';
 import { DerError } from '../../../base/der/der.ts';
 import { UserError } from '../../../base/user-error.ts';
+import { RefusalError } from '../../../interpreter/errors.ts';
 import { openOutput } from '../../../interpreter/files.ts';
 import { readFile, unsupported } from '../../../interpreter/process.ts';
 import { wallMs } from '../../../platform/real-time.ts';
@@ -21,7 +22,6 @@ import {
   keyUsage,
   type Pair,
 } from '../../../platform/tls/x509-fields.ts';
-import { NeedsDockerError } from '../../errors.ts';
 import type { Process } from '../process.ts';
 
 /** The options are separated by spaces. A trailing `=` marks one that takes a value, and `OPERAND` admits one operand. */
@@ -51,7 +51,7 @@ export async function runSubcommand(
       throw new UserError(`${name}: cannot read a file: ${error.message}`);
     // The real program may accept this input.
     if (error instanceof DerError)
-      throw new NeedsDockerError(`Odradek's \`${name}\` rejects its input (${error.message})`);
+      throw new RefusalError(`Odradek's \`${name}\` rejects its input (${error.message})`);
     throw error;
   }
 }
@@ -166,7 +166,7 @@ export class Command {
     return new UserError(`${this.name}: ${reason}`);
   }
 
-  refuse(what: string): NeedsDockerError {
+  refuse(what: string): RefusalError {
     return unsupported(`${this.name} ${what}`);
   }
 }

@@ -3,8 +3,8 @@
  * container are the published ones. A listener that it does not name keeps its address.
  */
 
+import { RefusalError } from '../../../interpreter/errors.ts';
 import { unsupported } from '../../../interpreter/process.ts';
-import { NeedsDockerError } from '../../errors.ts';
 import { entriesOf, listenerNameOf } from '../../image/container-listeners.ts';
 import { parseServers } from '../../image/server-list.ts';
 import type { Properties } from '../../shell/machine.ts';
@@ -48,7 +48,7 @@ export class AdvertisedOverride {
   }
 
   /**
-   * Returns the output of an address command if it is known, or else a placeholder. Throws a `NeedsDockerError` for any other
+   * Returns the output of an address command if it is known, or else a placeholder. Throws a `RefusalError` for any other
    * command.
    */
   skipCommand(command: string, variables: Properties): string {
@@ -66,7 +66,7 @@ export class AdvertisedOverride {
 
   /**
    * Changes the advertised listeners in `given`, and returns the names of those that it has changed. `clients` are the
-   * broker's client listeners. Throws a `NeedsDockerError` if the broker still needs the output of a command.
+   * broker's client listeners. Throws a `RefusalError` if the broker still needs the output of a command.
    */
   apply(given: Map<string, string>, clients: readonly Listener[]): string[] {
     const entries = clients.length === 0 ? [] : this.usableEntries(clients.map(({ name }) => name));
@@ -119,13 +119,13 @@ export class AdvertisedOverride {
     });
   }
 
-  private commandError(command: string, listeners: readonly Listener[]): NeedsDockerError {
+  private commandError(command: string, listeners: readonly Listener[]): RefusalError {
     const { hostPorts } = this.context.container.ports;
     const published = listeners.map(({ name, port }) => ({
       name,
       port: hostPorts.get(port) ?? port,
     }));
-    return new NeedsDockerError(
+    return new RefusalError(
       `${unsupported(command).message}. To set the address instead, add ${advertisingOption(published)}`,
     );
   }

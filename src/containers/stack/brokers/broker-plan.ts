@@ -8,7 +8,7 @@ import { SHORT_WAITS_CONFIG, STRICT_CONFIG } from '../../../protocol/config/stri
 import { KAFKA_VERSION_CONFIG } from '../../../protocol/kafka-release.ts';
 import { jaasProperties } from '../../../start/jaas-file.ts';
 import { parseShortWaits, SHORT_WAITS_VARIABLE } from '../../../start/short-waits.ts';
-import { NeedsDockerError } from '../../errors.ts';
+import { RefusalError } from '../../../interpreter/errors.ts';
 import { entriesOf, listenerNameOf, protocolsOf } from '../../image/container-listeners.ts';
 import { type ImageBroker, kafkaBroker, redpandaBroker } from '../../image/image-broker.ts';
 import { servedRelease } from '../../image/images.ts';
@@ -121,12 +121,12 @@ export function planBroker(call: ServerCall, context: ServerContext): BrokerPlan
   };
 }
 
-/** Throws a `NeedsDockerError` for configs that need a real container. */
+/** Throws a `RefusalError` for configs that need a real container. */
 export function checkServable(properties: Properties): void {
   if (entriesOf(properties.get('log.dirs')).length > 1)
-    throw new NeedsDockerError('it has several log directories');
+    throw new RefusalError('it has several log directories');
   const outside = [...properties].find(([key, it]) => OUTSIDE_CONFIG.test(key) && it !== 'false');
-  if (outside !== undefined) throw new NeedsDockerError(`it sets ${outside[0]}`);
+  if (outside !== undefined) throw new RefusalError(`it sets ${outside[0]}`);
 }
 
 function readKafka(
@@ -137,7 +137,7 @@ function readKafka(
   const { files, hostName } = container;
   const ownFiles = files.paths.filter((it) => isBrokerFile(it) || it === configFile);
   const unread = findUnreadBrokerFile(ownFiles, configFile);
-  if (unread !== undefined) throw new NeedsDockerError(`it has its own ${unread}`);
+  if (unread !== undefined) throw new RefusalError(`it has its own ${unread}`);
   const environment = Object.fromEntries(variables);
   settings.checkBroker?.(propertiesFromEnvironment(environment), ownFiles);
   const run = (command: string): string => advertised.skipCommand(command, variables);

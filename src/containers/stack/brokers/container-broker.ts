@@ -2,9 +2,9 @@
 import { hasSameEntries } from '../../../base/collections/maps.ts';
 import { messageOf } from '../../../base/error-message.ts';
 import type { Login } from '../../../client/caller-authorization.ts';
+import { RefusalError } from '../../../interpreter/errors.ts';
 import { KAFKA_VERSION_CONFIG } from '../../../protocol/kafka-release.ts';
 import type { ServiceSpec } from '../../../start/services/service-spec.ts';
-import { NeedsDockerError } from '../../errors.ts';
 import { MOUNTED_CONFIGS } from '../../image/container-options.ts';
 import { entryVariables } from '../../image/entry/entry-variables.ts';
 import { createListedTopics } from '../../image/listed-topics.ts';
@@ -110,7 +110,7 @@ export class ContainerBroker {
       !clusters.some((it) => it.has(peer));
     const alone = membership.peers().find(isAlone);
     if (alone !== undefined)
-      throw new NeedsDockerError(
+      throw new RefusalError(
         `it joins ${alone.hostName}, which has started as a single broker before this container was created`,
       );
     const cluster =

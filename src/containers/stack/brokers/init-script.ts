@@ -3,7 +3,7 @@
  * does not exist here, so a script can append configs to it, but fails if it reads or edits it.
  */
 import { parseProperties } from '../../../base/text/properties.ts';
-import { NeedsDockerError } from '../../errors.ts';
+import { RefusalError } from '../../../interpreter/errors.ts';
 import type { Warn } from '../../image/container-files.ts';
 import { INIT_SCRIPT } from '../../image/wurstmeister-variables.ts';
 import type { ServerCall } from '../../shell/machine.ts';
@@ -33,7 +33,7 @@ export async function afterInitScript(
     const appended = files.has(CONFIG_FILE) ? parseProperties(files.readText(CONFIG_FILE)) : [];
     return { ...call, overrides: new Map([...appended, ...(call.overrides ?? [])]) };
   } catch (error) {
-    if (!(error instanceof NeedsDockerError)) throw error;
+    if (!(error instanceof RefusalError)) throw error;
     warn(
       `the broker starts without the configs and the remaining steps of ${INIT_SCRIPT}, because ${error.message}`,
     );
@@ -43,10 +43,10 @@ export async function afterInitScript(
   }
 }
 
-/** Throws a `NeedsDockerError` if the script cannot have its whole effect. */
+/** Throws a `RefusalError` if the script cannot have its whole effect. */
 async function runInitScript(script: string, process: Process): Promise<void> {
   // The script runs in a shell of its own, whose variables do not reach the broker.
-  if (script.includes('KAFKA_OPTS')) throw new NeedsDockerError('it uses KAFKA_OPTS');
+  if (script.includes('KAFKA_OPTS')) throw new RefusalError('it uses KAFKA_OPTS');
   const code = await runProgram(['bash', '-e', '-c', script], process);
-  if (code !== 0) throw new NeedsDockerError(`it ends with exit code ${code}`);
+  if (code !== 0) throw new RefusalError(`it ends with exit code ${code}`);
 }

@@ -1,7 +1,7 @@
 /** `socat TCP-LISTEN:PORT,fork TCP:HOST:PORT`, whose target is another container of the stack. */
 import { connect } from 'node:net';
+import { RefusalError } from '../../../interpreter/errors.ts';
 import type { HostAndPort } from '../../../protocol/config/endpoints.ts';
-import { NeedsDockerError } from '../../errors.ts';
 import { type ContainerPorts, NO_SERVER, SOCKET_OPTIONS } from '../container-ports.ts';
 import { mayGetNeighbors, refuseOutside, type ServerContext } from '../server.ts';
 import { splice } from '../splice.ts';
@@ -17,7 +17,7 @@ export async function startSocat(
   refuseOutside(context, host);
   const located = network.locate(container, host, port);
   if (located === null || (located === undefined && !mayGetNeighbors(context)))
-    throw new NeedsDockerError(`it forwards to ${host}:${port}, which is not a replaced container`);
+    throw new RefusalError(`it forwards to ${host}:${port}, which is not a replaced container`);
   await ports.open(inner, signal, (client) => {
     const target = network.resolve(container, host, port);
     if (target === 'unknown' && context.settings.isOutside?.(host, container))

@@ -5,7 +5,8 @@ import { parseProperties } from '../../../base/text/properties.ts';
 import { parseCredentials } from '../../../http/basic-authentication.ts';
 import type { HttpApp } from '../../../http/lazy-server.ts';
 import { errorBody } from '../../../http/service-server.ts';
-import { NeedsDockerError, RejectedSettingError } from '../../errors.ts';
+import { RefusalError } from '../../../interpreter/errors.ts';
+import { RejectedSettingError } from '../../errors.ts';
 import { entriesOf } from '../../image/container-listeners.ts';
 import type { Confinement } from '../confinement.ts';
 
@@ -43,7 +44,7 @@ export function takePasswordLogin(
   if (module === undefined)
     throw new RejectedSettingError(`it has no JAAS file with its authentication realm "${realm}"`);
   if (others.length > 0 || !MODULE.test(module.name))
-    throw new NeedsDockerError(`its realm ${realm} is not a single PropertyFileLoginModule`);
+    throw new RefusalError(`its realm ${realm} is not a single PropertyFileLoginModule`);
   const text = confinement.readText(
     'login module',
     module.options.get('file') ?? 'realm.properties',
@@ -76,7 +77,7 @@ function parseUser(name: string, entry: string): User {
   const hex = /^MD5:([\da-fA-F]{32})$/.exec(password)?.[1];
   if (hex !== undefined) return { digest: Buffer.from(hex, 'hex'), roles };
   if (/^(?:OBF|CRYPT|MD5?):/.test(password))
-    throw new NeedsDockerError(
+    throw new RefusalError(
       `the password of its user ${name} is neither plain text nor an MD5 hash`,
     );
   return { digest: digestOf(password), roles };

@@ -1,8 +1,9 @@
 /** Confines the variables of a service's container, and finds its brokers. */
 import type { ClientOptions } from '../../../client/client.ts';
+import { RefusalError } from '../../../interpreter/errors.ts';
 import { configNameOf } from '../../../platform/config/environment.ts';
 import { hostAndPortText } from '../../../protocol/config/endpoints.ts';
-import { NeedsDockerError, RejectedSettingError } from '../../errors.ts';
+import { RejectedSettingError } from '../../errors.ts';
 import { serviceVariables } from '../../image/container-role.ts';
 import type { ServiceKind } from '../../image/images.ts';
 import { parseServers, parseZookeeperConnect } from '../../image/server-list.ts';
@@ -35,13 +36,13 @@ export async function confineVariables(
   context: ServerContext,
 ): Promise<Variables> {
   const unread = findUnreadServiceFile(context.container.files.paths);
-  if (unread !== undefined) throw new NeedsDockerError(`it has its own ${unread}`);
+  if (unread !== undefined) throw new RefusalError(`it has its own ${unread}`);
   const prefix = PREFIXES[kind];
   const variables: Variables = {};
   for (const [name, value = ''] of Object.entries(serviceVariables(Object.fromEntries(given)))) {
     const key = configNameOf(`KAFKA_${name.slice(prefix.length)}`);
     if (!name.startsWith(prefix) || UNUSED_SETTING.test(key)) continue;
-    if (OUTSIDE_SETTING.test(key)) throw new NeedsDockerError(`it sets ${name}`);
+    if (OUTSIDE_SETTING.test(key)) throw new RefusalError(`it sets ${name}`);
     variables[name] = context.confinement.confine(key, value);
   }
   for (const [name, successor] of ZOOKEEPER_VARIABLES) {

@@ -13,10 +13,11 @@ import {
 } from 'node:http';
 import { createServer, type Socket } from 'node:net';
 import { messageOf } from '../../../base/error-message.ts';
+import { RefusalError } from '../../../interpreter/errors.ts';
 import { FILES_BYTES_MAX } from '../../../interpreter/limits.ts';
 import type { Output } from '../../../interpreter/process.ts';
 import { sleep } from '../../../platform/timers.ts';
-import { NeedsDockerError, PublishError } from '../../errors.ts';
+import { PublishError } from '../../errors.ts';
 import { splice } from '../../stack/splice.ts';
 import { describeExec } from '../container-spec.ts';
 import { DockerError } from '../docker-error.ts';
@@ -165,7 +166,7 @@ async function startExec(engine: Engine, exec: Exec, head: string, socket: Socke
       socket.write(frame(stream, Buffer.from(data), Tty === true));
       if (socket.writableLength <= FILES_BYTES_MAX) return;
       socket.destroy();
-      throw new NeedsDockerError('the client does not read its output');
+      throw new RefusalError('the client does not read its output');
     };
   engine.finishExec(exec, await exec.container.exec(describeExec(exec.spec), output(1), output(2)));
   socket.end();

@@ -25,7 +25,7 @@ export type Interpreter = {
   /** Older builds do without it. */
   readonly realSystemOf?: typeof realSystemOf;
   readonly MemoryFiles: typeof MemoryFiles;
-  readonly NeedsDockerError: new (message: string) => Error;
+  readonly RefusalError: new (message: string) => Error;
 };
 
 export async function interpret(script: string, interpreter: Interpreter): Promise<Outcome> {
@@ -58,7 +58,7 @@ export async function interpret(script: string, interpreter: Interpreter): Promi
     const stdout = Buffer.concat(chunks).toString('latin1');
     return { status, stdout, files: Object.fromEntries(written) };
   } catch (error) {
-    return error instanceof interpreter.NeedsDockerError
+    return error instanceof interpreter.RefusalError
       ? { refusal: error.message }
       : { crash: String(error) };
   } finally {
