@@ -1,7 +1,8 @@
 /** A process of the interpreter in a replaced container, which also reaches the servers of its stack. */
-import type * as Interpreter from '../../interpreter/process.ts';
+
 import { RefusalError } from '../../interpreter/errors.ts';
-import type { Endpoint, KafkaAccess, Machine, Startup } from './machine.ts';
+import type * as Interpreter from '../../interpreter/process.ts';
+import type { Endpoint, KafkaAccess, Machine, ServerCall, Startup } from './machine.ts';
 
 export type Process = Omit<Interpreter.Process, 'machine' | 'startup'> & {
   readonly machine: Machine;
@@ -41,4 +42,19 @@ export function findEndpoint(host: string, port: string, { machine }: Reach): En
   const endpoint = machine.resolve(host, Number(port));
   if (endpoint === 'unknown') throw new RefusalError(`it connects to the host ${host}`);
   return endpoint === 'closed' ? null : endpoint;
+}
+
+/** Refuses a process that is not the container's start script. */
+export function startupOf({ startup }: Process): Startup {
+  if (startup !== null) return startup;
+  throw new RefusalError('it formats or starts a broker outside of the start script');
+}
+
+/** Runs the container's server with the variables of the process, and resolves when it has stopped. */
+export async function runServer(
+  call: Omit<ServerCall, 'variables'>,
+  process: Process,
+): Promise<number> {
+  await startupOf(process).runServer({ ...call, variables: process.environment });
+  return 0;
 }

@@ -15,7 +15,8 @@ import { WRAPPERS } from '../../interpreter/wrappers.ts';
 import { findApacheScript } from './apache-image.ts';
 import { FILE_UTILITIES } from './file-utilities.ts';
 import { mayReplaceImageProgram } from './image-files.ts';
-import { findImageProgram, IMAGE_SCRIPTS } from './image-programs.ts';
+import { findImageProgram } from './image-programs.ts';
+import { IMAGE_SCRIPTS } from './image-scripts.ts';
 import { NETWORK_PROGRAMS } from './network.ts';
 import type { Process, Program } from './process.ts';
 

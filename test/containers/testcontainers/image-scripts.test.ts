@@ -1,7 +1,7 @@
 /** The scripts of a replaced container start no process, so they differ from the image's. Modules must find the same steps. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { IMAGE_SCRIPTS } from '../../../src/containers/shell/image-programs.ts';
+import { IMAGE_SCRIPTS } from '../../../src/containers/shell/image-scripts.ts';
 
 const DIRECTORY = '/etc/confluent/docker/';
 const IN_IMAGE = new URL(`../../../docker/root${DIRECTORY}`, import.meta.url);
