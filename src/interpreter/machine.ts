@@ -42,6 +42,8 @@ export type RealSystem = {
   holdsFileTest(operator: string, path: string): boolean;
   /** Returns whether there is a file at `path` that a script searches until its own copy arrives. */
   hasPlaceholder(path: string): boolean;
+  /** Returns whether `sed -i` with this script only removes a step that the file's stand-in does not have. */
+  isNeedlessEdit(path: string, script: string): boolean;
   /** Returns whether there may be a program of this name, besides the usual Unix tools. */
   mayHaveProgram(name: string): boolean;
   isListening(host: string, port: string): boolean;

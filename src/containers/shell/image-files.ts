@@ -42,6 +42,8 @@ const BASE_IMAGE = /(?:^|\/)(?:alpine|bash|busybox|curl|debian|ubuntu|cp-[\w-]+)
 const IMAGE_DIRECTORY =
   /^\/(?:tmp|etc\/kafka\/secrets|(?:usr\/)?bin|opt\/(?:bitnami\/)?kafka(?:\/bin)?)?$/;
 
+const CONFLUENT_SCRIPT = /^\/etc\/confluent\/docker\/(?:configure|ensure)$/;
+
 export function realSystemOf(machine: Container): RealSystem {
   return {
     account: () => accountOf(machine),
@@ -51,6 +53,8 @@ export function realSystemOf(machine: Container): RealSystem {
     holdsFileTest: (operator, path) => holdsFileTest(operator, path, machine),
     // Redpanda's start script polls a file that the real image already has.
     hasPlaceholder: (path) => path.startsWith('/etc/redpanda/'),
+    // Start scripts remove the checks for ZooKeeper from Confluent's scripts, which have none here.
+    isNeedlessEdit: (path, script) => CONFLUENT_SCRIPT.test(path) && /\/d$|zk-ready/.test(script),
     mayHaveProgram: (name) => /^(?:confluent-hub|(?:kafka|connect|zookeeper)-.*)$/.test(name),
     isListening: (host, port) => isListening(host, port, { machine }),
   };

@@ -11,7 +11,6 @@ type Cycle = { text: string; readonly number: number; readonly isLast: boolean }
 
 const EXIT_CODE_MISSING_FILE = 2;
 const LINE_CHARS_MAX = 16 * 2 ** 20;
-const CONFLUENT_SCRIPT = /^\/etc\/confluent\/docker\/(?:configure|ensure)$/;
 
 export function* sed(call: Call): Work<number> {
   const options = call.options('Ee:i::nr', 2);
@@ -19,12 +18,10 @@ export function* sed(call: Call): Work<number> {
   const parts = options.has('e') ? options.all('e') : [operands.shift() ?? call.refuse()];
   const [path = '-', other] = operands;
   const suffix = options.all('i').at(-1);
-  // Scripts remove the checks for ZooKeeper from Confluent's scripts, which have none here.
-  if (suffix === '' && CONFLUENT_SCRIPT.test(path) && /\/d$|zk-ready/.test(parts.join('\n')))
-    return 0;
+  const { machine, directory, environment } = call.process;
+  if (suffix === '' && machine.system.isNeedlessEdit(path, parts.join('\n'))) return 0;
   const isEditable = !/^(?:-$|\/dev\/)/.test(path) && !/[*/]/.test(suffix ?? '');
   if (other !== undefined || (suffix !== undefined && !isEditable)) call.refuse();
-  const { machine, directory, environment } = call.process;
   const decode = decoderFor(environment);
   const commands = parseScript(
     parts.map((it) => decode(bytesOf(it))),

@@ -48,6 +48,8 @@ it.each([
 it.each([
   [': >/etc/kafka/a.jks; echo /etc/kafka/*.jks /tmp/* x=[a]', '/etc/kafka/a.jks /tmp/* x=[a]\n'],
   ['f=/etc/confluent/docker/ensure; echo echo ran >$f; $f', 'ran\n'],
+  ['sed -i /KAFKA_ZOOKEEPER_CONNECT/d /etc/confluent/docker/configure && echo edited', 'edited\n'],
+  ["sed -i 's/cub zk-ready/echo/' /etc/confluent/docker/ensure && echo edited", 'edited\n'],
 ])("the image's own files do not get in the way of %s", async (script, stdout) => {
   expect(await interpret(script)).toEqual({ status: 0, stdout });
 });
