@@ -19,7 +19,9 @@ export function* sed(call: Call): Work<number> {
   const [path = '-', other] = operands;
   const suffix = options.all('i').at(-1);
   const { machine, directory, environment } = call.process;
-  if (suffix === '' && machine.system.isNeedlessEdit(path, parts.join('\n'))) return 0;
+  const isNeedless = (it: string): boolean =>
+    !machine.files.has(it) && machine.system.isNeedlessEdit(it, parts.join('\n'));
+  if (suffix === '' && operands.length > 0 && operands.every(isNeedless)) return 0;
   const isEditable = !/^(?:-$|\/dev\/)/.test(path) && !/[*/]/.test(suffix ?? '');
   if (other !== undefined || (suffix !== undefined && !isEditable)) call.refuse();
   const decode = decoderFor(environment);

@@ -54,6 +54,16 @@ it.each([
   expect(await interpret(script)).toEqual({ status: 0, stdout });
 });
 
+it("sed edits a container's own file at the path of one of Confluent's scripts", async () => {
+  const script = 'f=/etc/confluent/docker/configure; (echo a; echo b) >$f; sed -i /a/d $f; cat $f';
+  expect(await interpret(script)).toEqual({ status: 0, stdout: 'b\n' });
+});
+
+it("sed does not skip a second file behind one of Confluent's scripts", async () => {
+  const script = 'echo a >/tmp/f; sed -i -e /a/d /etc/confluent/docker/configure /tmp/f';
+  await expect(interpret(script)).rejects.toThrow('sed');
+});
+
 it('cat waits on a port that is open until a timeout ends it', async () => {
   const script = 'cat </dev/tcp/kafka/9092; echo $?; timeout 0.01 cat </dev/tcp/kafka/9092';
   expect(await interpret(script)).toEqual({ status: 124, stdout: '0\n' });
