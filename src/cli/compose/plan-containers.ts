@@ -138,7 +138,7 @@ async function findVolumeLosses(
   const losses = new Map<string, string>();
   for (const plan of plans) {
     const old = findOwnContainer(containers, plan.name);
-    const notice = plan.part === 'broker' ? findVolumeLoss(plan, args) : undefined;
+    const notice = plan.component === 'broker' ? findVolumeLoss(plan, args) : undefined;
     if (old === undefined || notice === undefined) continue;
     const mounts = await mountsOf(old);
     if (mounts.some((it) => it.type === 'anonymous' && it.target === OWN_VOLUME))

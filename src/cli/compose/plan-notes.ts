@@ -42,8 +42,9 @@ function table(all: readonly Described[]): string[] {
       `odradek: none of these services has an image that Odradek replaces. ${DECLARE_OWN_IMAGE}`,
     ];
   const [unknown] =
-    all.find(([it]) => it.part === 'broker' && it.image !== '' && (it.isBuilt || !imageOf(it))) ??
-    [];
+    all.find(
+      ([it]) => it.component === 'broker' && it.image !== '' && (it.isBuilt || !imageOf(it)),
+    ) ?? [];
   return [
     tableText(['SERVICE', 'IMAGE IN THE FILE', 'RUNS AS'], rows),
     ...(unknown
@@ -80,8 +81,8 @@ function dataNotes([plan, { hidden, restored, exposed }]: Described): string[] {
   ].filter((it) => it !== false);
 }
 
-function realKafkaLines([{ name, part, keptBecause }, { exposed }]: Described): string[] {
-  if (part === 'broker' && keptBecause !== undefined)
+function realKafkaLines([{ name, component, keptBecause }, { exposed }]: Described): string[] {
+  if (component === 'broker' && keptBecause !== undefined)
     return [`odradek: ${name} runs real Kafka, because ${keptBecause}`];
   return exposed.length > 0
     ? [`odradek: ${name} still mounts Kafka's data at ${exposed.join(' and ')}`]

@@ -40,7 +40,7 @@ export async function planServices(invocation: Invocation): Promise<PlannedServi
   const forced = args.options.get('replace') ?? [];
   checkReplaceable(forced, first);
   const candidates = first.filter((it) => isNewlyReplaced(it) && !forced.includes(it.name));
-  const clusters = findUnversionedClusters(first.filter(({ part }) => part === 'broker'));
+  const clusters = findUnversionedClusters(first.filter(({ component }) => component === 'broker'));
   const volumes =
     candidates.length + clusters.length === 0 ? [] : await orOffline(args, listVolumes(), []);
   const isOurs = (it: ServicePlan): boolean =>

@@ -37,12 +37,12 @@ export class Advice {
     this.environment = environment;
   }
 
-  /** Returns the user's command for plain Compose. */
-  plain(): string {
+  /** Returns the user's command for Compose itself. */
+  withoutOdradek(): string {
     return commandLine([...this.compose, ...this.command(this.project.name)]);
   }
 
-  plainHelp(): string {
+  composeHelp(): string {
     return commandLine([...this.compose, this.args.command, '--help']);
   }
 
@@ -106,7 +106,8 @@ export function projectOptions(project: ComposeProject, name: string = project.n
     isWithin(workingDirectory, path) ? relative(workingDirectory, path) : path;
   const isUsual = envFiles.every((it) => it === join(directory, '.env'));
   return [
-    ...['-p', name],
+    '-p',
+    name,
     ...files.flatMap((it) => ['-f', shown(it)]),
     ...(isUsual ? [] : envFiles).flatMap((it) => ['--env-file', shown(it)]),
   ];

@@ -1,6 +1,8 @@
 /**
  * Refuses the commands that could lose real Kafka's data. Compose recreates a container whose image differs, which deletes
  * its own layer and hands its anonymous volumes to the new container.
+ *
+ * An unreplaced container or service has the project's own image instead of Odradek's. The messages call it real Kafka.
  */
 import { UserError } from '../../base/user-error.ts';
 import { type ComposeProject, isTrue } from '../compose/file/project.ts';
@@ -17,13 +19,14 @@ import {
   startsContainers,
 } from './compose-arguments.ts';
 import type { ProjectContainer } from './docker-cli.ts';
-import { recognizeServer, recognizeService } from './kafka-parts.ts';
 import type { ServicePlan } from './project-plan.ts';
+import { recognizeServer, recognizeService } from './stack-components.ts';
 
 /** These commands create, start, enter and remove no container. Any other may, including one that a later Compose adds. */
+// biome-ignore format: one word for each line would fill a screen.
 const HARMLESS_COMMANDS: readonly string[] = [
-  ...'attach build commit config convert events export images kill'.split(' '),
-  ...'logs pause port ps pull push stats stop top unpause volumes wait'.split(' '),
+  'attach', 'build', 'commit', 'config', 'convert', 'events', 'export', 'images', 'kill', 'logs', 'pause',
+  'port', 'ps', 'pull', 'push', 'stats', 'stop', 'top', 'unpause', 'volumes', 'wait',
 ];
 
 export function isHarmless(args: ComposeArguments): boolean {
@@ -77,7 +80,19 @@ export function affectedServices(
   return plans.filter(({ name }) => needed.has(name));
 }
 
-/** @throws {UserError} With the ways out, if the command must not run. */
+/** A command, and what is known about the project that it runs in. */
+type GuardedCommand = {
+  readonly args: ComposeArguments;
+  readonly project: ComposeProject;
+  readonly plans: readonly ServicePlan[];
+  /** The plans of the services that the command may create, start, enter or remove. */
+  readonly affected: readonly ServicePlan[];
+  /** Every container of the project. */
+  readonly containers: readonly ProjectContainer[];
+  readonly advice: Advice;
+};
+
+/** @throws {UserError} With the remedies, if the command must not run. */
 export function guardData(
   args: ComposeArguments,
   project: ComposeProject,
@@ -86,11 +101,40 @@ export function guardData(
   advice: Advice = new Advice(args, project),
 ): void {
   if (isHarmless(args)) return;
-  const { command, commandOptions } = args;
   const affected = affectedServices(args, project, plans);
+  const guarded = { args, project, plans, affected, containers, advice };
+  refuseTouchingUnreplacedContainers(guarded);
+  refuseStartingBesideUnreplacedBroker(guarded);
+  refuseDeletingUnreplacedVolumes(guarded);
+  refuseUnreadableOptions(guarded);
+  refuseScalingBrokers(guarded);
+}
+
+/**
+ * Guards `exec` and `cp` in a project that Compose finds by its name alone. `composeWords` is the user's command without Odradek.
+ * @throws {UserError} If the command may enter a container of real Kafka.
+ */
+export function guardEntry(
+  args: ComposeArguments,
+  containers: readonly ProjectContainer[],
+  composeWords: readonly string[] = [],
+): void {
+  const isServer = ({ service, image }: ProjectContainer): boolean =>
+    (recognizeServer(service, image) ?? 'possible') !== 'possible';
+  const server = containers.find((it) => !it.isOurs && isServer(it) && mayEnter(args, it.service));
+  if (server !== undefined)
+    throw new UserError(
+      `${args.command} was not run, because ${server.name} (${server.image}) may hold real Kafka's data. ` +
+        `Name the project's file with --file, or go on with real Kafka:\n    ${commandLine(composeWords)}`,
+    );
+}
+
+/** Compose would recreate such a container with Odradek's image, enter it, or remove it as an orphan. */
+function refuseTouchingUnreplacedContainers(guarded: GuardedCommand): void {
+  const { args, project, plans, affected, containers } = guarded;
   const removesOrphans =
     dropsProject(args) ||
-    hasFlag(commandOptions, 'remove-orphans') ||
+    hasFlag(args.commandOptions, 'remove-orphans') ||
     (isTrue(project.variable('COMPOSE_REMOVE_ORPHANS')) && !entersContainers(args));
   const isAtRisk = (container: ProjectContainer): boolean => {
     const plan = plans.find(({ name }) => name === container.service);
@@ -99,84 +143,66 @@ export function guardData(
     const image = findAlias(project.aliases, container.image) ?? container.image;
     return removesOrphans && recognizeServer(container.service, image) !== null;
   };
-  const real = containers.filter((it) => !it.isOurs && isAtRisk(it));
-  const running = startsContainers(args) ? runningBrokers(plans, containers) : [];
-  if (real.length > 0)
-    throw realContainersError(args, [...new Set([...real, ...running])], containers, plans, advice);
-  if (running[0] !== undefined)
-    throw new UserError(
-      [
-        `${command} was not run, because its containers could write to the real broker ${running[0].name} (${running[0].image}).`,
-        way('Stop it, and then repeat your command', ...stopCommand(running)),
-        way('Or go on with real Kafka', advice.plain()),
-      ].join('\n'),
-    );
-  if (deletesVolumes(args)) refuseRealVolumes(command, affected, plans, advice);
-  if (args.services === null && project.hasNameVariable && needsValidFiles(args, project))
-    throw new UserError(
-      `${command} was not run, because Odradek cannot read its options. ` +
-        `Give each flag without a value, and check them with:\n    ${advice.plainHelp()}`,
-    );
-  refuseScaling(args, plans, advice);
-}
-
-/**
- * Guards `exec` and `cp` in a project that Compose finds by its name alone. `plain` is the user's command for Compose.
- * @throws {UserError} If the command may enter a container of real Kafka.
- */
-export function guardEntry(
-  args: ComposeArguments,
-  containers: readonly ProjectContainer[],
-  plain: readonly string[] = [],
-): void {
-  const isServer = ({ service, image }: ProjectContainer): boolean =>
-    (recognizeServer(service, image) ?? 'possible') !== 'possible';
-  const real = containers.find((it) => !it.isOurs && isServer(it) && mayEnter(args, it.service));
-  if (real !== undefined)
-    throw new UserError(
-      `${args.command} was not run, because ${real.name} (${real.image}) may hold real Kafka's data. ` +
-        `Name the project's file with --file, or go on with real Kafka:\n    ${commandLine(plain)}`,
-    );
+  const atRisk = containers.filter((it) => !it.isOurs && isAtRisk(it));
+  if (atRisk.length === 0) return;
+  // The remedies must also cover the brokers that the next rule would name.
+  throw containersAtRiskError([...new Set([...atRisk, ...reachableBrokers(guarded)])], guarded);
 }
 
 /** A client need not depend on the broker, and would write to real Kafka under the name that the user takes for Odradek's. */
-function runningBrokers(
-  plans: readonly ServicePlan[],
-  containers: readonly ProjectContainer[],
-): ProjectContainer[] {
-  const replaced = plans.flatMap((it) => (it.part === 'broker' && it.replacement ? it.name : []));
-  return containers.filter((it) => !it.isOurs && it.isRunning && replaced.includes(it.service));
-}
-
-/** A real broker cannot open its data without that of its ZooKeeper. */
-function refuseRealVolumes(
-  command: string,
-  affected: readonly ServicePlan[],
-  plans: readonly ServicePlan[],
-  advice: Advice,
-): void {
-  const isRealBroker = (it: ServicePlan): boolean => it.part === 'broker' && !it.replacement;
-  const isRealZookeeper = (it: ServicePlan): boolean =>
-    (it.part === 'zookeeper' || recognizeService(it) === 'zookeeper') && !it.replacement;
-  if (!plans.some(isRealBroker)) return;
-  const real = affected.find(isRealBroker) ?? affected.find(isRealZookeeper);
-  if (real === undefined) return;
-  const kind = isRealBroker(real) ? 'broker' : 'ZooKeeper';
+function refuseStartingBesideUnreplacedBroker(guarded: GuardedCommand): void {
+  const { args, advice } = guarded;
+  const brokers = reachableBrokers(guarded);
+  if (brokers.length === 0) return;
+  const { name, image } = brokers[0]!;
   throw new UserError(
-    `${command} --volumes would delete the data of the real ${kind} ${real.name}, so it was not run. ` +
-      `Leave out --volumes, or delete that data:\n    ${advice.plain()}`,
+    [
+      `${args.command} was not run, because its containers could write to the real broker ${name} (${image}).`,
+      remedy('Stop it, and then repeat your command', ...stopCommand(brokers)),
+      remedy('Or go on with real Kafka', advice.withoutOdradek()),
+    ].join('\n'),
   );
 }
 
+/** Returns the running, unreplaced containers of the brokers that Odradek replaces, if the command starts any container. */
+function reachableBrokers({ args, plans, containers }: GuardedCommand): ProjectContainer[] {
+  if (!startsContainers(args)) return [];
+  const replaced = plans.flatMap((it) =>
+    it.component === 'broker' && it.replacement ? it.name : [],
+  );
+  return containers.filter((it) => !it.isOurs && it.isRunning && replaced.includes(it.service));
+}
+
+/** The rule includes ZooKeeper, because a broker cannot open its data without that of its ZooKeeper. */
+function refuseDeletingUnreplacedVolumes({ args, plans, affected, advice }: GuardedCommand): void {
+  const isUnreplacedBroker = (it: ServicePlan): boolean =>
+    it.component === 'broker' && !it.replacement;
+  const isUnreplacedZookeeper = (it: ServicePlan): boolean =>
+    (it.component === 'zookeeper' || recognizeService(it) === 'zookeeper') && !it.replacement;
+  if (!deletesVolumes(args) || !plans.some(isUnreplacedBroker)) return;
+  const server = affected.find(isUnreplacedBroker) ?? affected.find(isUnreplacedZookeeper);
+  if (server === undefined) return;
+  const kind = isUnreplacedBroker(server) ? 'broker' : 'ZooKeeper';
+  throw new UserError(
+    `${args.command} --volumes would delete the data of the real ${kind} ${server.name}, so it was not run. ` +
+      `Leave out --volumes, or delete that data:\n    ${advice.withoutOdradek()}`,
+  );
+}
+
+/** Without the names of the services, Odradek cannot have Compose check them first, as `needsValidFiles` requires. */
+function refuseUnreadableOptions({ args, project, advice }: GuardedCommand): void {
+  if (args.services === null && project.hasNameVariable && needsValidFiles(args, project))
+    throw new UserError(
+      `${args.command} was not run, because Odradek cannot read its options. ` +
+        `Give each flag without a value, and check them with:\n    ${advice.composeHelp()}`,
+    );
+}
+
 /** The replicas of a service would all get the same node id. */
-function refuseScaling(
-  args: ComposeArguments,
-  plans: readonly ServicePlan[],
-  advice: Advice,
-): void {
+function refuseScalingBrokers({ args, plans, advice }: GuardedCommand): void {
   const scaled = [...scalesOf(args)].flatMap(([name, count]) => {
     const plan = plans.find((it) => it.name === name);
-    return count > 1 && plan?.part === 'broker' && plan.replacement ? plan.name : [];
+    return count > 1 && plan?.component === 'broker' && plan.replacement ? plan.name : [];
   });
   if (scaled.length > 0)
     throw new UserError(
@@ -185,21 +211,18 @@ function refuseScaling(
     );
 }
 
-/** Returns a way out, with its commands on a line of their own. */
-function way(text: string, ...commands: string[]): string {
+/** Returns an item of a list of remedies, with its commands on a line of their own. */
+function remedy(text: string, ...commands: string[]): string {
   return `- ${text}:\n    ${commands.join(' && ')}`;
 }
 
-/** Offers only the ways after which the command can succeed. `all` has every container of the project. */
-function realContainersError(
-  args: ComposeArguments,
-  real: readonly ProjectContainer[],
-  all: readonly ProjectContainer[],
-  plans: readonly ServicePlan[],
-  advice: Advice,
+/** Offers only the remedies after which the command can succeed. */
+function containersAtRiskError(
+  atRisk: readonly ProjectContainer[],
+  { args, plans, containers, advice }: GuardedCommand,
 ): UserError {
   const enters = entersContainers(args);
-  const services = [...new Set(real.map(({ service }) => service))];
+  const services = [...new Set(atRisk.map(({ service }) => service))];
   const canKeep =
     !deletesVolumes(args) && services.every((it) => plans.some(({ name }) => name === it));
   const named = plans.find(({ containerName }) => containerName !== '');
@@ -208,27 +231,27 @@ function realContainersError(
   const lines = [
     `${args.command} was not run, because it could ${enters ? 'enter' : 'change or remove'} ` +
       "containers that may hold real Kafka's data:",
-    ...real.map(({ name, image }) => `  ${name} (${image})`),
+    ...atRisk.map(({ name, image }) => `  ${name} (${image})`),
     'Choose one of these:',
     !enters &&
-      way(
+      remedy(
         'Remove them, and then repeat your command. Named volumes and bind mounts keep their data, and any other data is lost',
-        ...removeCommands(real),
+        ...removeCommands(atRisk),
       ),
     createsContainers(args) &&
-      way(
+      remedy(
         `Keep them stopped, and use another project${edit}`,
-        ...stopCommand(all),
+        ...stopCommand(containers),
         advice.inOtherProject(),
       ),
     canKeep &&
-      way(
+      remedy(
         'If they are meant to keep their images, say so in every command',
         advice.withOption('--keep', services),
       ),
-    way(
+    remedy(
       `Go on with real Kafka${deletesVolumes(args) ? ', and delete its data' : ''}`,
-      advice.plain(),
+      advice.withoutOdradek(),
     ),
   ];
   return new UserError(lines.filter(Boolean).join('\n'));

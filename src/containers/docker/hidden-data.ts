@@ -27,7 +27,8 @@ export function dataAccessOf(
   projectDirectory: string,
 ): DataAccess {
   const isHelper =
-    plan.role === 'set-up' || (plan.part !== 'broker' && TOOLBOX_IMAGE.test(repositoryOf(plan)));
+    plan.role === 'set-up' ||
+    (plan.component !== 'broker' && TOOLBOX_IMAGE.test(repositoryOf(plan)));
   const reached = dataMounts(plan, plans);
   if (plan.replacement === undefined && !isHelper)
     return { hidden: new Map(), exposed: [...reached.keys()], ...restore(plan, new Map(), plans) };
@@ -43,7 +44,7 @@ export function dataAccessOf(
   return {
     hidden,
     exposed,
-    ...restore(plan, plan.part === 'zookeeper' ? new Map() : hidden, plans),
+    ...restore(plan, plan.component === 'zookeeper' ? new Map() : hidden, plans),
   };
 }
 
@@ -54,9 +55,9 @@ export function dataOwners(plan: ServicePlan, plans: readonly ServicePlan[]): Se
 
 /** Returns the named volumes and the host's paths that the replaced servers mount for their data. */
 export function dataSources(plans: readonly ServicePlan[]): string[] {
-  const mounts = plans.flatMap(({ replacement, part }) =>
+  const mounts = plans.flatMap(({ replacement, component }) =>
     [...(replacement?.data.mounts ?? [])].filter(
-      ([target]) => part === 'broker' || ZOOKEEPER_DATA.test(target),
+      ([target]) => component === 'broker' || ZOOKEEPER_DATA.test(target),
     ),
   );
   return mounts.map(([, it]) => sourceOf(it)).filter((it) => it !== '');

@@ -99,7 +99,9 @@ export function survivesVolumes(
 function kafkaVolumes(plans: readonly ServicePlan[]): string[] {
   const volumesOf = ({ mounts }: ServicePlan): string[] =>
     [...mounts.values()].flatMap((it) => ('volume' in it && it.volume) || []);
-  const servers = plans.filter(({ part }) => part === 'broker' || part === 'zookeeper');
+  const servers = plans.filter(
+    ({ component }) => component === 'broker' || component === 'zookeeper',
+  );
   const ofOthers = plans.filter((it) => !servers.includes(it)).flatMap(volumesOf);
   const data = dataSources(plans);
   const volumes = servers.flatMap((server) =>
@@ -109,7 +111,7 @@ function kafkaVolumes(plans: readonly ServicePlan[]): string[] {
   );
   const unrecognized = plans.filter(
     (it) =>
-      (it.part === null || it.part === 'set-up') &&
+      (it.component === null || it.component === 'set-up') &&
       it.replacement === undefined &&
       imageOf(it)?.vendor !== 'odradek',
   );
@@ -122,7 +124,7 @@ function replacedFields(
   view: DataAccess,
   { image, isPulled, platform, pullPolicy, shortWaits, generations }: OverrideSettings,
 ): object {
-  const isBroker = plan.part === 'broker';
+  const isBroker = plan.component === 'broker';
   const source = data.survivesDown ? { source: ownVolumeOf(plan) } : {};
   const isCovered = [...plan.mounts.keys(), ...plan.tmpfs, ...view.hidden.keys()].includes(
     IMAGE_VOLUME,

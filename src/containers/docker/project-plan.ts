@@ -19,15 +19,15 @@ import {
   withDependencies,
   zookeeperConnectOf,
 } from './clusters.ts';
-import { type KafkaPart, mentionsInFiles, names, partOf } from './kafka-parts.ts';
 import type { ImageContents } from './program-check.ts';
 import { planReplacement, type Replacement } from './replacement.ts';
+import { componentOf, mentionsInFiles, names, type StackComponent } from './stack-components.ts';
 
 export type ServicePlan = PlannedService & {
   /** Null for a service that does not belong to the Kafka stack. */
-  readonly part: KafkaPart | null;
+  readonly component: StackComponent | null;
   readonly replacement?: Replacement;
-  /** Why a part of the Kafka stack keeps its image. */
+  /** Why a component of the Kafka stack keeps its image. */
   readonly keptBecause?: string;
 };
 
@@ -58,53 +58,59 @@ export function planProject(
     throw new UserError(
       `there is no service ${unknown} to keep: the services are ${all.map(({ name }) => name).join(', ')}`,
     );
-  const parts = new Map(all.map((it) => [it, partOf(it)]));
+  const components = new Map(all.map((it) => [it, componentOf(it)]));
   const outcomes: Outcomes = new Map();
-  for (const [service, part] of parts) {
-    if (part === null) continue;
+  for (const [service, component] of components) {
+    if (component === null) continue;
     if (kept.includes(service.name)) outcomes.set(service, '--keep or ODRADEK_KEEP names it');
     else
       outcomes.set(
         service,
-        reasonsToKeep.get(service.name) ?? planReplacement(service, part, contents),
+        reasonsToKeep.get(service.name) ?? planReplacement(service, component, contents),
       );
   }
-  new StackPlan(all, parts, outcomes).settle();
+  new StackPlan(all, components, outcomes).settle();
   return all.map((service) => {
     const outcome = outcomes.get(service);
     const decision =
       typeof outcome === 'string' ? { keptBecause: outcome } : outcome && { replacement: outcome };
-    return { ...service, part: parts.get(service)!, ...decision };
+    return { ...service, component: components.get(service)!, ...decision };
   });
 }
 
 /** Applies the rules that concern several services to the outcomes of the single ones. */
 class StackPlan {
   private readonly all: readonly PlannedService[];
-  private readonly parts: ReadonlyMap<PlannedService, KafkaPart | null>;
+  private readonly components: ReadonlyMap<PlannedService, StackComponent | null>;
   private readonly outcomes: Outcomes;
   private readonly clusters: readonly Cluster[];
 
-  constructor(all: readonly PlannedService[], parts: StackPlan['parts'], outcomes: Outcomes) {
+  constructor(
+    all: readonly PlannedService[],
+    components: StackPlan['components'],
+    outcomes: Outcomes,
+  ) {
     this.all = all;
-    this.parts = parts;
+    this.components = components;
     this.outcomes = outcomes;
-    this.clusters = findClusters(this.withPart('broker'), this.withPart('zookeeper'));
+    this.clusters = findClusters(this.withComponent('broker'), this.withComponent('zookeeper'));
   }
 
   settle(): void {
-    const clients = this.withPart('schema-registry', 'rest', 'connect', 'set-up');
-    for (const it of this.withPart('connect')) this.checkDatabases(it);
+    const clients = this.withComponent('schema-registry', 'rest', 'connect', 'set-up');
+    for (const it of this.withComponent('connect')) this.checkDatabases(it);
     for (const it of this.clusters) this.settleCluster(it);
     for (const it of clients) this.settleClient(it);
-    for (const it of this.withPart('zookeeper')) {
+    for (const it of this.withComponent('zookeeper')) {
       const reason = this.findNeedFor(it);
       if (reason !== undefined) this.keep(it, reason);
     }
   }
 
-  private withPart(...parts: KafkaPart[]): PlannedService[] {
-    return this.all.filter((it) => parts.some((part) => part === this.parts.get(it)));
+  private withComponent(...components: StackComponent[]): PlannedService[] {
+    return this.all.filter((it) =>
+      components.some((component) => component === this.components.get(it)),
+    );
   }
 
   private isReplaced(service: PlannedService): boolean {
@@ -170,7 +176,7 @@ class StackPlan {
     const { environment } = client;
     const cluster = used.find((it) => findsBrokersIn(it, client));
     const addresses = cluster === undefined ? '' : innerAddresses(cluster, client).join();
-    if (cluster !== undefined && this.parts.get(client) === 'set-up')
+    if (cluster !== undefined && this.components.get(client) === 'set-up')
       this.addVariables(client, { KAFKA_BOOTSTRAP_SERVERS: addresses });
     for (const [name, successor] of ZOOKEEPER_VARIABLES) {
       if (!environment.get(name)) continue;
@@ -185,7 +191,7 @@ class StackPlan {
 
   /** A server's variables name its brokers. A script may name them in ways that only `depends_on` reveals. */
   private clustersOf(client: PlannedService): Cluster[] {
-    const isSetUp = this.parts.get(client) === 'set-up';
+    const isSetUp = this.components.get(client) === 'set-up';
     const before = withDependencies([client.name], this.all);
     const ports = [...client.environment.values()]
       .flatMap((it) => parseServers(it, 0))

@@ -28,7 +28,8 @@ const UNKNOWN_CHANGE =
 /** The volume of a broker with ZooKeeper also holds the topics, configs and ACLs that ZooKeeper would keep. */
 export function hasGenerations(plan: ServicePlan): boolean {
   const data = plan.replacement?.data;
-  if (plan.part !== 'broker' || data === undefined || zookeeperConnectOf(plan) !== '') return false;
+  if (plan.component !== 'broker' || data === undefined || zookeeperConnectOf(plan) !== '')
+    return false;
   return data.lostAt !== undefined || !data.survivesDown;
 }
 

@@ -116,7 +116,7 @@ export function stepsOf(
   if (stale.length > 0) return { ...typed, first: [...up, '--no-start', '--no-deps', ...stale] };
   const brokers = reconciled.filter(
     (it) =>
-      it.part === 'broker' &&
+      it.component === 'broker' &&
       it.replacement?.data.survivesDown === false &&
       dropsAnonymousVolumes(args, it.name) &&
       findOwnContainer(containers, it.name),

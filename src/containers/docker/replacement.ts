@@ -23,8 +23,8 @@ import { INIT_SCRIPT } from '../image/wurstmeister-variables.ts';
 import { zookeeperPortOf } from '../stack/services/zookeeper.ts';
 import { settingOf, zookeeperConnectOf } from './clusters.ts';
 import { brokerData, isBelow, type KafkaData, NO_DATA, zookeeperData } from './kafka-data.ts';
-import type { KafkaPart } from './kafka-parts.ts';
 import { type ImageContents, ProgramCheck } from './program-check.ts';
+import type { StackComponent } from './stack-components.ts';
 
 type Words = readonly string[];
 
@@ -40,7 +40,7 @@ export type Replacement = {
   readonly removed?: Words;
 };
 
-const TITLES: Readonly<Record<KafkaPart, string>> = {
+const TITLES: Readonly<Record<StackComponent, string>> = {
   broker: 'broker',
   zookeeper: 'stand-in for ZooKeeper',
   'schema-registry': 'schema registry',
@@ -55,7 +55,7 @@ const OWN_CLASS = /_(?:EXTENSION|AUTHORIZER|POLICY|BUILDER)_CLASS(?:ES|_NAME)?$/
 /** Returns the reason, which completes "because …", if the service must keep its image. */
 export function planReplacement(
   service: PlannedService,
-  part: KafkaPart,
+  component: StackComponent,
   contents: ImageContents,
 ): Replacement | string {
   const image = imageOf(service);
@@ -63,9 +63,12 @@ export function planReplacement(
   if (image === null) return 'Odradek does not replace its image';
   if (service.errors.length > 0) return `it cannot be read: ${service.errors[0]!.message}`;
   if (service.volumesFrom.length > 0) return 'it has volumes_from';
-  if (part === 'broker' && service.replicas !== 1) return `it has ${service.replicas} replicas`;
+  if (component === 'broker' && service.replicas !== 1)
+    return `it has ${service.replicas} replicas`;
   try {
-    return part === 'zookeeper' ? standIn(service) : replace(service, part, image, contents);
+    return component === 'zookeeper'
+      ? standIn(service)
+      : replace(service, component, image, contents);
   } catch (error) {
     if (error instanceof UserError || (error as NodeJS.ErrnoException).syscall !== undefined)
       return (error as Error).message;
@@ -89,44 +92,44 @@ function standIn(service: PlannedService): Replacement {
 
 function replace(
   given: PlannedService,
-  part: KafkaPart,
+  component: StackComponent,
   image: Image,
   contents: ImageContents,
 ): Replacement | string {
-  const data = part === 'broker' ? brokerData(given, image) : NO_DATA;
+  const data = component === 'broker' ? brokerData(given, image) : NO_DATA;
   const mounts = new Map([...given.mounts].filter(([target]) => !data.mounts.has(target)));
   const service = { ...given, mounts };
   const { words, fields } = commandFor(service, image);
   // Only Redpanda's image has an `rpk` that could do better than ours.
-  const rpkCheck = image.kind === 'redpanda' && part !== 'broker' ? 'all' : 'none';
+  const rpkCheck = image.kind === 'redpanda' && component !== 'broker' ? 'all' : 'none';
   const check = new ProgramCheck(service, contents, rpkCheck);
   const { stopHooks = [] } = service;
   const missing = [
     words,
     ...service.hooks,
     ...(service.startHooks ?? []),
-    ...(part === 'broker' ? [] : stopHooks),
+    ...(component === 'broker' ? [] : stopHooks),
     ...variableCommands(service),
   ]
     .map((it) => check.findMissing(it))
     .find((it) => it !== undefined);
   if (missing !== undefined) return `it runs ${missing}, which Odradek's image cannot run`;
   const obstacle =
-    part === 'set-up' ? undefined : findObstacle(service, part, image, check.commands);
+    component === 'set-up' ? undefined : findObstacle(service, component, image, check.commands);
   if (obstacle !== undefined) return obstacle;
   const createsTopics = /--create|topic create/.test(service.healthCheck.join(' '));
   const unchecked = new ProgramCheck(
     service,
     contents,
-    part === 'broker' && !createsTopics ? 'harmful' : rpkCheck,
+    component === 'broker' && !createsTopics ? 'harmful' : rpkCheck,
   ).findMissing(service.healthCheck);
-  if (unchecked !== undefined && (part === 'set-up' || createsTopics))
+  if (unchecked !== undefined && (component === 'set-up' || createsTopics))
     return `its health check runs ${unchecked}, which Odradek's image cannot run`;
   // Earlier releases replaced such a broker, and its own image would take its records away.
   const missingAtStop = stopHooks
     .map((it) => new ProgramCheck(service, contents, rpkCheck).findMissing(it))
     .find((it) => it !== undefined);
-  const variables = part === 'broker' ? brokerVariables(service, image) : {};
+  const variables = component === 'broker' ? brokerVariables(service, image) : {};
   const release = variables['KAFKA_ODRADEK_KAFKA_VERSION'];
   const notes = [
     release && `as Kafka ${release}`,
@@ -134,7 +137,7 @@ function replace(
     missingAtStop && `without pre_stop, which runs ${missingAtStop}`,
   ];
   return {
-    title: [TITLES[part], ...notes].filter(Boolean).join(', '),
+    title: [TITLES[component], ...notes].filter(Boolean).join(', '),
     data,
     variables,
     removed: missingAtStop ? ['pre_stop'] : [],
@@ -143,7 +146,7 @@ function replace(
       ...identityFields(service, image),
       ...(unchecked !== undefined && { healthcheck: OWN_CHECK }),
       // The image's own check waits for a server, so `up --wait` would never see a set-up container as ready.
-      ...(part === 'set-up' &&
+      ...(component === 'set-up' &&
         service.healthCheck.length === 0 && { healthcheck: { disable: true } }),
     },
   };
@@ -175,12 +178,14 @@ function variableCommands({ environment, role }: PlannedService): Words[] {
 
 function findObstacle(
   service: PlannedService,
-  part: KafkaPart,
+  component: StackComponent,
   image: Image,
   commands: readonly Words[],
 ): string | undefined {
   const files = new MountedFiles(service.mounts);
-  const unread = (part === 'broker' ? findUnreadBrokerFile : findUnreadServiceFile)(files.paths);
+  const unread = (component === 'broker' ? findUnreadBrokerFile : findUnreadServiceFile)(
+    files.paths,
+  );
   if (unread !== undefined) return `it has its own ${unread}`;
   const [variable] =
     [...service.environment].find(
@@ -188,7 +193,7 @@ function findObstacle(
     ) ?? [];
   if (variable !== undefined) return `${variable} names a Java class`;
   if (service.environment.get(INIT_SCRIPT)) return `it has a ${INIT_SCRIPT}`;
-  if (part === 'broker') return findRedpandaObstacle(service, commands, files);
+  if (component === 'broker') return findRedpandaObstacle(service, commands, files);
   const [extension] = debeziumExtensions(image, Object.fromEntries(service.environment));
   if (extension !== undefined) return `${extension[0]} adds ${extension[1]}`;
   const plugins = entriesOf(
@@ -198,12 +203,12 @@ function findObstacle(
     [...service.mounts].find(
       ([path, it]) => 'volume' in it && plugins.some((dir) => isBelow(path, dir)),
     ) ?? [];
-  if (part === 'connect' && target !== undefined)
+  if (component === 'connect' && target !== undefined)
     return `it has a volume for plug-ins at ${target}`;
   const role = containerRole(serviceVariables(Object.fromEntries(service.environment)));
-  return role === part
+  return role === component
     ? undefined
-    : `its variables do not describe a ${TITLES[part].split(',')[0]} alone`;
+    : `its variables do not describe a ${TITLES[component].split(',')[0]} alone`;
 }
 
 function findRedpandaObstacle(

@@ -1,8 +1,8 @@
 /** Decides what a replaced broker does with a config or a jar that lies beside Kafka's data. */
 import { parseProperties } from '../../base/text/properties.ts';
+import { RefusalError } from '../../interpreter/errors.ts';
 import { MountedFiles } from '../compose/mounted-files.ts';
 import { imageOf } from '../compose/service-image.ts';
-import { RefusalError } from '../../interpreter/errors.ts';
 import { isBitnami } from '../image/images.ts';
 import { findUnreadBrokerFile } from '../image/unread-files.ts';
 import type { DataAccess } from './hidden-data.ts';
@@ -18,7 +18,8 @@ export function restoredConfig(
   plan: ServicePlan,
   { restored }: DataAccess,
 ): { read?: string | undefined; unread?: string | undefined } {
-  if (plan.part !== 'broker' || plan.replacement === undefined || restored.size === 0) return {};
+  if (plan.component !== 'broker' || plan.replacement === undefined || restored.size === 0)
+    return {};
   const files = new MountedFiles(new Map([...restored].map(([it, path]) => [it, { path }])));
   try {
     const isRead =

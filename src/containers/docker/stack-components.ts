@@ -1,15 +1,15 @@
 /** Recognizes the services of a project that belong to its Kafka stack, even those that Odradek cannot replace. */
 import { statSync } from 'node:fs';
+import { RefusalError } from '../../interpreter/errors.ts';
 import { MountedFiles } from '../compose/mounted-files.ts';
 import { addressedHosts, type PlannedService, STARTS_SERVER } from '../compose/roles.ts';
 import { scriptText } from '../compose/script-text.ts';
 import { imageOf } from '../compose/service-image.ts';
-import { RefusalError } from '../../interpreter/errors.ts';
 import { DEBEZIUM_KAFKA, findImage, type ServiceKind, splitReference } from '../image/images.ts';
 import { parseServers } from '../image/server-list.ts';
 import { settingOf } from './clusters.ts';
 
-export type KafkaPart = 'broker' | 'zookeeper' | ServiceKind | 'set-up';
+export type StackComponent = 'broker' | 'zookeeper' | ServiceKind | 'set-up';
 
 const BROKER_NAME = /^(?:kafka|(?:kafka[-_]?)?broker|redpanda)[-_]?\d*$/;
 const BROKER_REPOSITORY = /(?:^|\/|docker-)kafka(?:-kraft|-native|-docker)?$|fast-data-dev$/;
@@ -48,13 +48,13 @@ export function recognizeService({
   return recognizeServer(name, isBuilt ? '' : image);
 }
 
-export function partOf(service: PlannedService): KafkaPart | null {
+export function componentOf(service: PlannedService): StackComponent | null {
   const { role, environment, isBuilt, name } = service;
   const { kind, vendor } = imageOf(service) ?? {};
   if (vendor === 'odradek') return null;
   if (role === 'set-up') return kind === undefined ? null : 'set-up';
   if (role === 'server' || (isBuilt && kind !== undefined))
-    return kind === 'kafka' || kind === 'redpanda' ? 'broker' : (kind as KafkaPart);
+    return kind === 'kafka' || kind === 'redpanda' ? 'broker' : (kind as StackComponent);
   if (kind !== undefined) return null;
   if (environment.has('CONNECT_GROUP_ID') && /connect|debezium/.test(name + service.image))
     return 'connect';
