@@ -147,12 +147,12 @@ export class NodeParts implements NodeView {
 
   readonly disk: Disk;
   readonly transport: Transport;
-  readonly refusals: RateLimitedWarnings;
-  readonly clientRefusals: RecentClientErrors;
+  readonly warnings: RateLimitedWarnings;
+  readonly clientErrors: RecentClientErrors;
   readonly counters: BrokerCounters = new BrokerCounters();
   readonly absoluteLogDirs: ReadonlyMap<string, string>;
-  readonly idleConfigs: IneffectiveConfigs;
-  readonly answers: ResponseQueue;
+  readonly ineffectiveConfigs: IneffectiveConfigs;
+  readonly responses: ResponseQueue;
   readonly faultPort: FaultPort | null;
   readonly tickets: InternalTickets<FollowUp>;
   readonly connections: Connections;
@@ -193,15 +193,15 @@ export class NodeParts implements NodeView {
 
     this.disk = disk;
     this.transport = transport;
-    this.refusals = new RateLimitedWarnings(logger);
-    this.clientRefusals = new RecentClientErrors();
+    this.warnings = new RateLimitedWarnings(logger);
+    this.clientErrors = new RecentClientErrors();
     this.absoluteLogDirs = options.absoluteLogDirs ?? new Map();
-    this.idleConfigs = new IneffectiveConfigs(logger, config.kafkaRelease);
-    this.answers = new ResponseQueue();
+    this.ineffectiveConfigs = new IneffectiveConfigs(logger, config.kafkaRelease);
+    this.responses = new ResponseQueue();
     this.faultPort = options.faultPort ?? null;
-    this.tickets = new InternalTickets(this.answers);
+    this.tickets = new InternalTickets(this.responses);
     this.connections = new Connections(transport, queueLimits(config), nowMs, sendfileOf(options));
-    const { answers, tickets, connections, refusals } = this;
+    const { responses, tickets, connections, warnings } = this;
     const node = openNode(disk, config, prng, logger, nowMs, wallMs, frameMemory(this));
     this.storage = node.storage;
     this.logs = node.logs;
@@ -212,14 +212,14 @@ export class NodeParts implements NodeView {
     this.metadata = new MetadataLoader(this.intactReplicas);
     this.budget = node.logs.store.budget;
     this.budget.limitMicros = options.tickBudgetMicros ?? TICK_BUDGET_MICROS;
-    this.memorySpace = disk.space ? new MemorySpace(disk.space, node.logs, refusals) : null;
+    this.memorySpace = disk.space ? new MemorySpace(disk.space, node.logs, warnings) : null;
     const peerLogins = new PeerAuthenticator(this, options.secrets, options.peerLoginWorker);
     this.peers = new Peers(transport, `odradek-${config.nodeId}`, peerLogins, logger);
     this.access = new Access(newAuthorizer(config), this, logger);
     this.quotas = new QuotaHost(this, connections, options.stopwatch);
     this.admission = new ConnectionAdmission(this, connections);
     const { peers, logs } = this;
-    const ports = quorumPorts(this, peers, answers);
+    const ports = quorumPorts(this, peers, responses);
     const { metadataLog, quorumOptions } = node;
     this.isNewToCluster = metadataLog.logEndOffset === 0;
     const hasRun = node.cleanBrokerEpoch >= 0 || intactEpochs.length > 0;
@@ -232,15 +232,15 @@ export class NodeParts implements NodeView {
       this,
       connections,
       transport,
-      answers,
-      refusals,
+      responses,
+      warnings,
       options.secrets,
       options.saslWorker,
       new ScramCredentials(this.metadata, quorum, bootstrap),
     );
-    this.controller = new ControllerHost(this, answers, quorum, prng.split(), bootstrap, logs);
+    this.controller = new ControllerHost(this, responses, quorum, prng.split(), bootstrap, logs);
     const { controller } = this;
-    this.channel = new ControllerChannel(this, quorum, controller, peers, connections, answers);
+    this.channel = new ControllerChannel(this, quorum, controller, peers, connections, responses);
     const { channel } = this;
     const identity = brokerIdentity(node, options, intactEpochs);
     this.lifecycle = config.isBroker
@@ -313,9 +313,9 @@ function sendfileOf({ transport, faultPort = null }: BrokerOptions): Sendfile | 
   return faultPort === null ? transport.sendfile : undefined;
 }
 
-function frameMemory({ answers, connections }: NodeParts): FrameMemory {
+function frameMemory({ responses, connections }: NodeParts): FrameMemory {
   return {
-    isHeld: (memory) => answers.holds(memory) || connections.holds(memory),
+    isHeld: (memory) => responses.holds(memory) || connections.holds(memory),
     releaseFrame: (frame) => connections.release(frame),
     sendfile: connections.sendfile,
   };

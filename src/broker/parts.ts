@@ -93,7 +93,7 @@ export class Parts extends NodeParts implements RequestPorts {
   constructor(options: BrokerOptions, nowMs: number, wallMs: number) {
     super(options, nowMs, wallMs);
     const { config, prng } = options;
-    const { access, answers, channel, counters, logs, peers, tickets } = this;
+    const { access, responses, channel, counters, logs, peers, tickets } = this;
     this.summarizer = options.summarizer ?? null;
     this.apis = servedApis;
     this.clientApis =
@@ -102,7 +102,7 @@ export class Parts extends NodeParts implements RequestPorts {
     this.waiting = new ProduceFetchPurgatory();
     this.partitions = new PartitionTable(config);
     const { partitions } = this;
-    this.endOffsets = new EndOffsets(this, partitions, peers, answers);
+    this.endOffsets = new EndOffsets(this, partitions, peers, responses);
     this.leaderEndOffsets = new LeaderEndOffsets(this, partitions, peers);
     this.replication = new Replication(this, partitions, channel, tickets, counters);
     this.missing = new MissingRecords(this, logs, partitions, this.lifecycle, peers, this.losses);
@@ -120,7 +120,7 @@ export class Parts extends NodeParts implements RequestPorts {
       this.intactReplicas,
       losses,
     );
-    this.deletions = new DeleteRecordsPurgatory(this, partitions, replication, answers);
+    this.deletions = new DeleteRecordsPurgatory(this, partitions, replication, responses);
     const slotsMax = config.int('max.incremental.fetch.session.cache.slots');
     this.fetchSessions = new FetchSessions(slotsMax, FETCH_SESSION_EVICTION_MS, prng.split());
     this.lastFetches = new LastFetches();
@@ -130,17 +130,17 @@ export class Parts extends NodeParts implements RequestPorts {
     this.redeliveries = new Redeliveries();
     this.produceWatch = new ProduceCounters();
     this.tier = newTier(this, options);
-    this.searches = new OffsetSearches(this, this.tier, answers);
+    this.searches = new OffsetSearches(this, this.tier, responses);
 
-    this.groups = new GroupHost(this, access, partitions, channel, answers, prng.split());
+    this.groups = new GroupHost(this, access, partitions, channel, responses, prng.split());
     this.streamsTopics = new StreamsTopics(this);
     const { groups } = this;
     this.transactions = newTransactions(this);
-    this.shareState = new ShareStateHost(this, partitions, channel, answers);
-    this.shareStateClient = new ShareStateClient(this, this.shareState, peers, tickets, answers);
+    this.shareState = new ShareStateHost(this, partitions, channel, responses);
+    this.shareStateClient = new ShareStateClient(this, this.shareState, peers, tickets, responses);
     const { shareState, shareStateClient } = this;
-    this.sharePartitions = new SharePartitions(this, shareStateClient, tickets, answers);
-    this.schemas = new RegisteredSchemas(this, partitions, peers, answers);
+    this.sharePartitions = new SharePartitions(this, shareStateClient, tickets, responses);
+    this.schemas = new RegisteredSchemas(this, partitions, peers, responses);
     const { transactions, sharePartitions, schemas, tier } = this;
     const all = [groups, transactions, shareState, tier, sharePartitions, schemas];
     this.coordinators = all.filter((it) => it !== null);
@@ -149,7 +149,7 @@ export class Parts extends NodeParts implements RequestPorts {
   }
 
   reply(ticket: number, response: object): void {
-    this.answers.put(ticket, response);
+    this.responses.put(ticket, response);
   }
 }
 
@@ -174,14 +174,14 @@ function newReplicas(node: Parts): ReplicaManager {
 }
 
 function newTransactions(node: Parts): TransactionHost {
-  const { partitions, groups, peers, channel, tickets, answers, losses } = node;
-  return new TransactionHost(node, partitions, groups, peers, channel, tickets, answers, losses);
+  const { partitions, groups, peers, channel, tickets, responses, losses } = node;
+  return new TransactionHost(node, partitions, groups, peers, channel, tickets, responses, losses);
 }
 
 function newTier(node: Parts, options: BrokerOptions): RemoteTier | null {
   if (!usesTieredStorage(options.config)) return null;
   assert(options.newTier != null, 'a broker with tiered storage needs an object store');
-  const { partitions, waiting, follower, replication, quorum, peers, channel, answers } = node;
+  const { partitions, waiting, follower, replication, quorum, peers, channel, responses } = node;
   return options.newTier({
     node,
     partitions,
@@ -192,7 +192,7 @@ function newTier(node: Parts, options: BrokerOptions): RemoteTier | null {
     quorum,
     peers,
     channel,
-    answers,
+    responses,
     isHeld: node.logs.store.options.isHeld,
     prng: options.prng.split(),
   });

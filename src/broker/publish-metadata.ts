@@ -106,10 +106,10 @@ function publishDelta(broker: Parts, delta: MetadataDelta | null): void {
     updateDynamicConfig(broker, image);
     broker.replicas.loadAll(image);
     broker.logEnds.loadAll();
-    broker.idleConfigs.warnAboutResources(image, [...image.configs.values()]);
+    broker.ineffectiveConfigs.warnAboutResources(image, [...image.configs.values()]);
     if (broker.tier === null && broker.config.boolean('remote.log.storage.system.enable')) {
       const reason = 'remote.log.storage.manager.class.name is not set, so logs stay in log.dirs';
-      broker.idleConfigs.warnOnce('remote.log.storage.system.enable', reason);
+      broker.ineffectiveConfigs.warnOnce('remote.log.storage.system.enable', reason);
     }
     updateSubscriptions(broker, image);
     broker.isReady = true;
@@ -118,7 +118,7 @@ function publishDelta(broker: Parts, delta: MetadataDelta | null): void {
   } else if (delta !== null) {
     if (changesConfig(delta, ConfigResourceType.BROKER)) updateDynamicConfig(broker, image);
     if (changesConfig(delta, ConfigResourceType.CLIENT_METRICS)) updateSubscriptions(broker, image);
-    broker.idleConfigs.warnAboutResources(image, affectedResources(image, delta));
+    broker.ineffectiveConfigs.warnAboutResources(image, affectedResources(image, delta));
     const opened = broker.replicas.applyDelta(image, delta);
     broker.logEnds.applyDelta({
       ...delta,
@@ -149,7 +149,7 @@ function updateSubscriptions(broker: Parts, image: MetadataImageView): void {
   const subscriptions = readSubscriptions(image);
   broker.clientInstances.subscribe(subscriptions);
   if (subscriptions.length > 0 && !broker.config.boolean('odradek.client.metrics')) {
-    broker.idleConfigs.warnOnce(
+    broker.ineffectiveConfigs.warnOnce(
       'client metrics subscriptions',
       'the broker collects client metrics only if odradek.client.metrics=true',
     );
@@ -172,7 +172,7 @@ function updateDynamicConfig(broker: Parts, image: MetadataImageView): void {
     });
     broker.authenticator.update();
     if (forThis.has('sasl.jaas.config')) {
-      broker.idleConfigs.warnOnce(
+      broker.ineffectiveConfigs.warnOnce(
         'sasl.jaas.config',
         'it needs the prefix listener.name.NAME.MECHANISM.',
       );

@@ -128,8 +128,8 @@ export const SHARE_MUTATIONS: readonly (Mutation & { readonly needsDeadLetterQue
         'write',
         (original) =>
           function (this: SharePartitions, entry, stateBatches, transitionId, ticket) {
-            const { answers } = this as unknown as { answers: ResponseQueue };
-            if (ticket !== NO_TICKET) answers.put(ticket, { errorCode: 0, errorMessage: null });
+            const { responses } = this as unknown as { responses: ResponseQueue };
+            if (ticket !== NO_TICKET) responses.put(ticket, { errorCode: 0, errorMessage: null });
             original.call(this, entry, stateBatches, transitionId, NO_TICKET);
           },
       );

@@ -69,7 +69,7 @@ export class ControllerChannel {
   private readonly controller: ControllerHost;
   private readonly peers: PeerSender<ControllerTag>;
   private readonly connections: Connections;
-  private readonly answers: ResponseQueue;
+  private readonly responses: ResponseQueue;
   /** Every request in flight, with the location of the controller that it was sent to. */
   private readonly open: Map<ChannelRequest, 'unknown' | 'here' | 'remote'>;
   /** The requests for the controller in this process that `takeLocal` has not returned yet. */
@@ -84,14 +84,14 @@ export class ControllerChannel {
     controller: ControllerHost,
     peers: PeerSender<ControllerTag>,
     connections: Connections,
-    answers: ResponseQueue,
+    responses: ResponseQueue,
   ) {
     this.node = node;
     this.quorum = quorum;
     this.controller = controller;
     this.peers = peers;
     this.connections = connections;
-    this.answers = answers;
+    this.responses = responses;
     this.open = new Map();
     this.local = [];
     this.waiting = [];
@@ -227,8 +227,8 @@ export class ControllerChannel {
 
   private end(channelRequest: ChannelRequest, response: ControllerReply): void {
     this.open.delete(channelRequest);
-    if (response === null) this.answers.putNone(channelRequest.ticket);
-    else this.answers.put(channelRequest.ticket, response);
+    if (response === null) this.responses.putNone(channelRequest.ticket);
+    else this.responses.put(channelRequest.ticket, response);
   }
 
   /**

@@ -69,7 +69,7 @@ type ParkedReply = {
 
 export class ControllerHost {
   private readonly node: NodeView;
-  private readonly answers: ResponseQueue;
+  private readonly responses: ResponseQueue;
   private readonly quorum: ControllerQuorum;
   /** The records that initialize an empty metadata log, if this controller is the first leader. */
   private readonly bootstrapRecords: readonly MetadataRecord[];
@@ -93,7 +93,7 @@ export class ControllerHost {
 
   constructor(
     node: NodeView,
-    answers: ResponseQueue,
+    responses: ResponseQueue,
     quorum: ControllerQuorum,
     prng: Prng,
     bootstrapRecords: readonly MetadataRecord[],
@@ -101,7 +101,7 @@ export class ControllerHost {
   ) {
     this.logs = node.config.isBroker ? logs : null;
     this.node = node;
-    this.answers = answers;
+    this.responses = responses;
     this.quorum = quorum;
     this.bootstrapRecords = bootstrapRecords;
     this.soft = newControllerSoft(prng);
@@ -142,14 +142,14 @@ export class ControllerHost {
     this.out.records.length = 0;
     this.out.replies.length = 0;
     for (let reply = this.parked.shift(); reply !== undefined; reply = this.parked.shift()) {
-      this.answers.refuse(reply.ticket);
+      this.responses.refuse(reply.ticket);
     }
   }
 
   /** Runs a command. The response goes to the command's ticket. */
   submit(command: ControllerCommand & { readonly ticket: number }): void {
     if (this.isActive) this.run(command);
-    else this.answers.refuse(command.ticket);
+    else this.responses.refuse(command.ticket);
   }
 
   /** Remembers the connection of a broker's heartbeat, so that `onConnectionClosed` can tell whose it was. */
@@ -205,7 +205,7 @@ export class ControllerHost {
     for (let left = this.parked.size; left > 0; left--) {
       const reply = this.parked.shift()!;
       if (reply.isUrgent && reply.requiredOffset <= metadataOffset)
-        this.answers.put(reply.ticket, reply.response);
+        this.responses.put(reply.ticket, reply.response);
       else this.parked.push(reply);
     }
   }
@@ -222,7 +222,7 @@ export class ControllerHost {
       const reply = this.parked.peek();
       if (reply === undefined || reply.requiredOffset > this.appliedOffset) return;
       this.parked.shift();
-      this.answers.put(reply.ticket, reply.response);
+      this.responses.put(reply.ticket, reply.response);
     }
   }
 

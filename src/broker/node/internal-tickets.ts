@@ -36,12 +36,12 @@ export type DueFollowUp<FollowUp> = {
 };
 
 export class InternalTickets<FollowUp> implements TicketOpener<FollowUp> {
-  private readonly answers: ResponseQueue;
+  private readonly responses: ResponseQueue;
   private readonly byTicket: Map<number, OpenTicketGroup<FollowUp>>;
   private lastTicket: number;
 
-  constructor(answers: ResponseQueue) {
-    this.answers = answers;
+  constructor(responses: ResponseQueue) {
+    this.responses = responses;
     this.byTicket = new Map();
     this.lastTicket = NO_TICKET;
   }
@@ -56,7 +56,7 @@ export class InternalTickets<FollowUp> implements TicketOpener<FollowUp> {
 
   openAll(count: number, asker: number, followUp: FollowUp): readonly number[] {
     if (count === 0) {
-      this.answers.put(this.open(asker, followUp), []);
+      this.responses.put(this.open(asker, followUp), []);
       return [];
     }
     const firstTicket = this.lastTicket - 1;

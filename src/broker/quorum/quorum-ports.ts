@@ -33,7 +33,7 @@ const SLACK_MS = 1000;
 export function quorumPorts(
   node: NodeView,
   peers: PeerSender<RaftTag>,
-  answers: ResponseQueue,
+  responses: ResponseQueue,
 ): QuorumPorts {
   return {
     send(address: PeerAddress, request: RaftRequest, correlationId: number): void {
@@ -49,7 +49,7 @@ export function quorumPorts(
       response: RaftResponse,
       records: Buffer | readonly Buffer[] | null,
     ): void {
-      answers.put(ticket, toWireResponse(response, records));
+      responses.put(ticket, toWireResponse(response, records));
     },
   };
 }

@@ -35,19 +35,19 @@ export class DeleteRecordsPurgatory {
   private readonly node: NodeView;
   private readonly partitions: PartitionTable;
   private readonly replication: Replication;
-  private readonly answers: ResponseQueue;
+  private readonly responses: ResponseQueue;
   private readonly parked: Map<number, ParkedDelete>;
 
   constructor(
     node: NodeView,
     partitions: PartitionTable,
     replication: Replication,
-    answers: ResponseQueue,
+    responses: ResponseQueue,
   ) {
     this.node = node;
     this.partitions = partitions;
     this.replication = replication;
-    this.answers = answers;
+    this.responses = responses;
     this.parked = new Map();
   }
 
@@ -91,7 +91,7 @@ export class DeleteRecordsPurgatory {
       parked.waits = parked.waits.filter((wait) => !this.settles(wait, isOver));
       if (parked.waits.length > 0) continue;
       this.parked.delete(parked.ticket);
-      this.answers.put(parked.ticket, parked.response);
+      this.responses.put(parked.ticket, parked.response);
     }
   }
 

@@ -51,18 +51,18 @@ export class EndOffsets {
   private readonly node: NodeView;
   private readonly partitions: PartitionTable;
   private readonly peers: PeerSender<EndOffsetTag>;
-  private readonly answers: ResponseQueue;
+  private readonly responses: ResponseQueue;
 
   constructor(
     node: NodeView,
     partitions: PartitionTable,
     peers: PeerSender<EndOffsetTag>,
-    answers: ResponseQueue,
+    responses: ResponseQueue,
   ) {
     this.node = node;
     this.partitions = partitions;
     this.peers = peers;
-    this.answers = answers;
+    this.responses = responses;
   }
 
   /** Looks up a partition's high watermark. The ticket gets one `EndOffset`. */
@@ -74,7 +74,7 @@ export class EndOffsets {
     } else if (partition.leaderId === node.nodeId) {
       const errorCode = partitions.checkLeader(partition);
       const endOffset = partition.log?.highWatermark ?? -1;
-      this.answers.put(ticket, { errorCode, endOffset } satisfies EndOffset);
+      this.responses.put(ticket, { errorCode, endOffset } satisfies EndOffset);
     } else {
       this.askLeader(ticket, partition.leaderId, topic, partitionIndex);
     }
@@ -92,7 +92,7 @@ export class EndOffsets {
       return;
     }
     const { errorCode, offset: endOffset } = answer;
-    this.answers.put(ticket, { errorCode, endOffset } satisfies EndOffset);
+    this.responses.put(ticket, { errorCode, endOffset } satisfies EndOffset);
   }
 
   private askLeader(ticket: number, leaderId: number, topic: string, partitionIndex: number): void {
@@ -111,6 +111,6 @@ export class EndOffsets {
   }
 
   private fail(ticket: number, errorCode: ErrorCode): void {
-    this.answers.put(ticket, { errorCode, endOffset: -1 } satisfies EndOffset);
+    this.responses.put(ticket, { errorCode, endOffset: -1 } satisfies EndOffset);
   }
 }

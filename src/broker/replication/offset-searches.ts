@@ -48,13 +48,13 @@ export function isRemoteSearch(log: Log, timestamp: number): boolean {
 export class OffsetSearches {
   private readonly node: NodeView;
   private readonly tier: RemoteSearcher | null;
-  private readonly answers: ResponseQueue;
+  private readonly responses: ResponseQueue;
   private readonly parked: Map<OffsetSearch, CheckPending> = new Map();
 
-  constructor(node: NodeView, tier: RemoteSearcher | null, answers: ResponseQueue) {
+  constructor(node: NodeView, tier: RemoteSearcher | null, responses: ResponseQueue) {
     this.node = node;
     this.tier = tier;
-    this.answers = answers;
+    this.responses = responses;
   }
 
   /** Starts or repeats a search. While it was parked, the log may have moved its oldest records to the remote tier. */
@@ -113,6 +113,6 @@ export class OffsetSearches {
   }
 
   private end(search: OffsetSearch, errorCode: ErrorCode, found: FoundOffset | null = null): void {
-    this.answers.put(search.ticket, { errorCode, found } satisfies TimestampSearchResult);
+    this.responses.put(search.ticket, { errorCode, found } satisfies TimestampSearchResult);
   }
 }

@@ -62,7 +62,7 @@ export class RegisteredSchemas implements Coordinator {
   private readonly node: NodeView;
   private readonly partitions: PartitionTable;
   private readonly peers: PeerSender<SchemasTag>;
-  private readonly answers: ResponseQueue;
+  private readonly responses: ResponseQueue;
   private readonly rulesByTopic: Map<string, SchemaRules>;
   private hasReadConfigs: boolean;
   private copy: SchemasCache;
@@ -81,12 +81,12 @@ export class RegisteredSchemas implements Coordinator {
     node: NodeView,
     partitions: PartitionTable,
     peers: PeerSender<SchemasTag>,
-    answers: ResponseQueue,
+    responses: ResponseQueue,
   ) {
     this.node = node;
     this.partitions = partitions;
     this.peers = peers;
-    this.answers = answers;
+    this.responses = responses;
     this.rulesByTopic = new Map();
     this.hasReadConfigs = false;
     this.copy = new SchemasCache('');
@@ -315,7 +315,7 @@ export class RegisteredSchemas implements Coordinator {
     if (answered.length === 0) return;
     this.waiting = this.waiting.filter((one) => !isAnswered(one));
     for (const { ticket } of answered) {
-      this.answers.put(ticket, { errorCode } satisfies SchemasRead);
+      this.responses.put(ticket, { errorCode } satisfies SchemasRead);
     }
   }
 }

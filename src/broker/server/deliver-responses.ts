@@ -32,10 +32,10 @@ const NO_CHUNKS: readonly Uint8Array[] = [];
  * the local controller, since either may have appended records that the tick must write.
  */
 export function deliver(broker: RequestPorts): boolean {
-  const { answers, tickets, channel } = broker;
+  const { responses, tickets, channel } = broker;
   let hasRunFollowUp = false;
   for (;;) {
-    const answer = answers.take();
+    const answer = responses.take();
     if (answer === undefined) {
       const asked = channel.takeLocal();
       if (asked === undefined) return hasRunFollowUp;
@@ -131,17 +131,17 @@ function reply(broker: RequestPorts, slot: ReplySlot, { kind, response }: Queued
 }
 
 function countErrors(broker: RequestPorts, slot: ReplySlot, response: object): void {
-  const { counters, connections, clientRefusals, nowMs } = broker;
+  const { counters, connections, clientErrors, nowMs } = broker;
   const { errorCount } = counters;
   counters.onReply(slot.inner?.apiKey ?? slot.apiKey, response);
   const hasErrors = counters.errorCount !== errorCount;
   broker.clientWatch?.onResponse(slot, response, hasErrors);
-  const isAwaited = clientRefusals.hasUnresolvedErrors(slot);
+  const isAwaited = clientErrors.hasUnresolvedErrors(slot);
   if (!hasErrors && !isAwaited) return;
   const requester = connections.find(slot.connectionId)?.requester;
   if (requester === undefined) return;
-  if (isAwaited) clientRefusals.noteSuccess(slot, requester, response, nowMs);
-  if (hasErrors) clientRefusals.noteErrors(slot, requester, response, nowMs);
+  if (isAwaited) clientErrors.noteSuccess(slot, requester, response, nowMs);
+  if (hasErrors) clientErrors.noteErrors(slot, requester, response, nowMs);
 }
 
 function fill(broker: RequestPorts, slot: ReplySlot, chunks: readonly Chunk[]): void {

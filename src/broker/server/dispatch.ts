@@ -145,7 +145,7 @@ function handleFrame(
       ? request
       : faultPort.onRequest({ node: broker, api, context, request, frame, isForwarded, isRepeat });
   if (taken === null) {
-    broker.answers.putNone(ticket);
+    broker.responses.putNone(ticket);
     deliver(broker);
     return;
   }
@@ -161,7 +161,7 @@ function handleFrame(
     handleGuarded(broker, api, context, taken);
   } catch (error) {
     // Complete the malformed request without a response: a connection closes only when it has no request in flight.
-    if (error instanceof ProtocolError) broker.answers.putNone(ticket);
+    if (error instanceof ProtocolError) broker.responses.putNone(ticket);
     deliver(broker);
     throw error;
   }
@@ -199,7 +199,7 @@ function refuse(
 ): void {
   const { remoteAddress, remotePort, listenerName } = connection.requester;
   broker.connections.turnedAway.note(connection.requester, why, broker.nowMs, kind);
-  broker.refusals.warn(broker.nowMs, `closing connection: ${why}`, {
+  broker.warnings.warn(broker.nowMs, `closing connection: ${why}`, {
     client: `${remoteAddress}:${remotePort}`,
     software:
       `${connection.requester.clientSoftwareName} ${connection.requester.clientSoftwareVersion}`.trim(),

@@ -64,7 +64,7 @@ export function handleForwardedLocally(
   if (slot === undefined) return;
   if (decided !== null) {
     // The queued config request lacks the resources that this broker already handled, so make the client retry it.
-    broker.answers.refuse(ticket);
+    broker.responses.refuse(ticket);
     return;
   }
   const connection = broker.connections.find(slot.connectionId);
@@ -81,7 +81,7 @@ export function handleForwardedLocally(
     handleGuarded(broker, api, context, request);
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
-    broker.answers.refuse(ticket);
+    broker.responses.refuse(ticket);
   }
 }
 
@@ -99,7 +99,7 @@ export function onForwarded(
       return;
     }
     if (broker.quotas.isEnabled) throttleForwarded(broker, slot, envelope.responseData);
-    broker.answers.putFrame(ticket, envelope.responseData);
+    broker.responses.putFrame(ticket, envelope.responseData);
     return;
   }
   // As in Kafka's ForwardingManager, a closed connection makes the client negotiate its API versions again.
@@ -107,7 +107,7 @@ export function onForwarded(
     broker.logger.warn(
       'closing connection: the controller does not support the version of a forwarded request',
     );
-    broker.answers.refuse(ticket);
+    broker.responses.refuse(ticket);
     return;
   }
   const error =
@@ -117,7 +117,7 @@ export function onForwarded(
           ErrorCode.UNKNOWN_SERVER_ERROR,
           `The controller refused the Envelope with error ${envelope.errorCode}.`,
         );
-  broker.refusals.warn(
+  broker.warnings.warn(
     broker.nowMs,
     `cannot forward ${apiName(slot.apiKey)}: ${error.errorMessage}`,
     {},
@@ -157,6 +157,6 @@ function respondWithConfigResults(
     broker.logger.warn(
       `closing connection: the controller's response is malformed: ${error.message}`,
     );
-    broker.answers.refuse(slot.ticket);
+    broker.responses.refuse(slot.ticket);
   }
 }

@@ -63,8 +63,8 @@ export interface RequestPorts
   /** Null unless `odradek run` or a test library may ask for hints. */
   readonly clientWatch: ClientWatch | null;
   /** Rate-limited warnings about invalid or rejected requests. */
-  readonly refusals: RateLimitedWarnings;
-  readonly clientRefusals: RecentClientErrors;
+  readonly warnings: RateLimitedWarnings;
+  readonly clientErrors: RecentClientErrors;
   /** This broker's registration and heartbeats. Null on a controller-only node. */
   readonly lifecycle: BrokerLifecycle | null;
   /** This controller's registration. Null on a broker-only node. */

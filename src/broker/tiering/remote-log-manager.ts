@@ -96,7 +96,7 @@ export class RemoteLogManager implements RemoteTier {
     this.topic = new InternalTopic(
       node,
       host.channel,
-      host.answers,
+      host.responses,
       REMOTE_LOG_METADATA_TOPIC_NAME,
     );
     this.metadata = new MetadataReader(host, warnings);

@@ -38,7 +38,7 @@ export type TierHost = {
   readonly quorum: QuorumHost;
   readonly peers: PeerSender<TierTag>;
   readonly channel: ControllerChannel;
-  readonly answers: ResponseQueue;
+  readonly responses: ResponseQueue;
   readonly isHeld: IsHeld;
   readonly prng: Prng;
 };

@@ -139,7 +139,7 @@ export class TimestampSearches {
 
   private end(search: Search, errorCode: ErrorCode, found: FoundOffset | null = null): void {
     this.searches.delete(search);
-    this.host.answers.put(search.ticket, { errorCode, found } satisfies TimestampSearchResult);
+    this.host.responses.put(search.ticket, { errorCode, found } satisfies TimestampSearchResult);
   }
 }
 

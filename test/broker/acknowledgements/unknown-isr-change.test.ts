@@ -69,8 +69,8 @@ it.each<[string, boolean, Outcome]>([
     const produced = produce();
     cluster.runFor(LAG_MS / 4);
     const response = outcome(topicId);
-    if (response === null) broker.answers.putNone(tickets[0]!);
-    else broker.answers.put(tickets[0]!, response);
+    if (response === null) broker.responses.putNone(tickets[0]!);
+    else broker.responses.put(tickets[0]!, response);
     cluster.runFor(3 * LAG_MS);
     expect(produced() !== undefined).toBe(isRejection);
   },

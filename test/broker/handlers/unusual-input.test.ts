@@ -217,5 +217,5 @@ it.each([
     'log.message.timestamp.before.max.ms': `${2 * HOUR_MS}`,
   });
   expect(produce(batchOf(sim.broker.wallMs + hours * HOUR_MS))).toBe(ErrorCode.INVALID_TIMESTAMP);
-  expect([...sim.broker.clientRefusals.values()][0]!.message).toMatch(text);
+  expect([...sim.broker.clientErrors.values()][0]!.message).toMatch(text);
 });

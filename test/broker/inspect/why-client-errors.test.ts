@@ -33,12 +33,12 @@ it('an error for an unknown topic counts until the topic exists', () => {
   client.request('Metadata', 12, request);
   expect(why(sim, 'reader').cause).toBe('noTopic');
   const slot = { apiKey: 3, clientId: 'reader' } as ReplySlot;
-  expect(sim.broker.clientRefusals.hasUnresolvedErrors(slot)).toBe(true);
+  expect(sim.broker.clientErrors.hasUnresolvedErrors(slot)).toBe(true);
   createSimTopic(sim, sim.connect(), 'orders');
   client.request('Metadata', 12, request);
   expect(why(sim, 'reader').cause).toBeNull();
   // The client's responses are no longer scanned.
-  expect(sim.broker.clientRefusals.hasUnresolvedErrors(slot)).toBe(false);
+  expect(sim.broker.clientErrors.hasUnresolvedErrors(slot)).toBe(false);
 });
 
 it('an error is forgotten after ten minutes', () => {
@@ -65,7 +65,7 @@ it('memory stays bounded however many clients get errors', () => {
     sim.runUntil(() => connection.replies.length > 0);
     connection.takeReply('Metadata');
   }
-  const kept = [...sim.broker.clientRefusals.values()];
+  const kept = [...sim.broker.clientErrors.values()];
   expect(kept.length).toBe(200 * 20);
   expect(kept.at(-1)!.clientId).toBe('client-299');
 });

@@ -193,7 +193,7 @@ describe.each([
   // A share group takes "no record" to mean the end of the log, and would skip all records before it.
   it('is not passed on as a search without a result', () => {
     expectFailures(({ sim }, timestamp) => {
-      const put = vi.spyOn(sim.broker.searches['answers'], 'put').mockReturnValue();
+      const put = vi.spyOn(sim.broker.searches['responses'], 'put').mockReturnValue();
       const partition = sim.broker.partitions.find('t', 0)!;
       sim.broker.searches.run({ ticket: -2, asker: -1, partition, timestamp, remoteTimeoutMs: 0 });
       sim.runUntil(() => put.mock.calls.length > 0, 'the result');

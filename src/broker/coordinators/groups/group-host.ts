@@ -58,7 +58,7 @@ export class GroupHost implements Coordinator {
   readonly formerMembers: FormerMembers = new FormerMembers(this.assignees);
   private readonly node: NodeView;
   private readonly partitions: PartitionTable;
-  private readonly answers: ResponseQueue;
+  private readonly responses: ResponseQueue;
   private readonly prng: Prng;
   private readonly cluster: GroupClusterView;
   private readonly shards: GroupShards;
@@ -71,13 +71,13 @@ export class GroupHost implements Coordinator {
     access: Access,
     partitions: PartitionTable,
     channel: ControllerChannel,
-    answers: ResponseQueue,
+    responses: ResponseQueue,
     prng: Prng,
   ) {
-    this.topic = new InternalTopic(node, channel, answers, GROUP_METADATA_TOPIC_NAME);
+    this.topic = new InternalTopic(node, channel, responses, GROUP_METADATA_TOPIC_NAME);
     this.node = node;
     this.partitions = partitions;
-    this.answers = answers;
+    this.responses = responses;
     this.prng = prng;
     this.cluster = new GroupClusterView(node, access);
     this.shards = this.newShards();
@@ -105,7 +105,7 @@ export class GroupHost implements Coordinator {
     const shard = this.findShard(groupId);
     if (shard === undefined) {
       const { NOT_COORDINATOR } = ErrorCode;
-      this.answers.put(command.ticket, groupErrorResponse(command, NOT_COORDINATOR));
+      this.responses.put(command.ticket, groupErrorResponse(command, NOT_COORDINATOR));
     } else {
       shard.submit(command.ticket, command, nowMs, wallMs);
     }
@@ -288,11 +288,11 @@ export class GroupHost implements Coordinator {
   }
 
   private newShards(): GroupShards {
-    const { node, partitions, answers } = this;
+    const { node, partitions, responses } = this;
     const shardPorts = {
       append: (target: Partition, batches: Buffer, wallMs: number, transactionVersion?: number) =>
         partitions.appendAsCoordinator(target, batches, wallMs, transactionVersion),
-      reply: (ticket: number, response: object) => answers.put(ticket, response),
+      reply: (ticket: number, response: object) => responses.put(ticket, response),
       logger: node.logger,
       compressionType: node.config.int('offsets.topic.compression.codec') as CompressionType,
     };

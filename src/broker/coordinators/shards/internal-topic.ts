@@ -37,7 +37,7 @@ export class InternalTopic {
   readonly name: string;
   private readonly node: NodeView;
   private readonly channel: ControllerChannel;
-  private readonly answers: ResponseQueue;
+  private readonly responses: ResponseQueue;
   private waiters: Waiter[];
   private nextCreateAtMs: number;
   /** Whether this broker is responsible for adding missing replicas. It stays true until none is missing. */
@@ -46,11 +46,11 @@ export class InternalTopic {
   private growAtMs: number;
   private liveBrokerCount: number;
 
-  constructor(node: NodeView, channel: ControllerChannel, answers: ResponseQueue, name: string) {
+  constructor(node: NodeView, channel: ControllerChannel, responses: ResponseQueue, name: string) {
     this.name = name;
     this.node = node;
     this.channel = channel;
-    this.answers = answers;
+    this.responses = responses;
     this.waiters = [];
     this.nextCreateAtMs = -Infinity;
     this.isGrowing = node.isNewToCluster;
@@ -81,7 +81,7 @@ export class InternalTopic {
    */
   await(ticket: number): void {
     if (this.partitionCount > 0) {
-      this.answers.putNone(ticket);
+      this.responses.putNone(ticket);
       return;
     }
     const { nowMs } = this.node;
@@ -137,7 +137,7 @@ export class InternalTopic {
   }
 
   private wakeFirst(count: number): void {
-    for (const { ticket } of this.waiters.splice(0, count)) this.answers.putNone(ticket);
+    for (const { ticket } of this.waiters.splice(0, count)) this.responses.putNone(ticket);
   }
 
   private grow(nowMs: number): void {

@@ -73,7 +73,7 @@ export class SharePartitions implements Coordinator, DeadLetterOwner {
   private readonly searches: OffsetSearches;
   private readonly startWatch: StartWatch;
   private readonly tickets: TicketOpener<SharePartitionFollowUp>;
-  private readonly answers: ResponseQueue;
+  private readonly responses: ResponseQueue;
   private readonly byKey: Map<string, SharePartitionEntry>;
   private readonly locks: DeadlineHeap<SharePartitionEntry>;
   /** The settings of each group, cached until the metadata changes. */
@@ -83,7 +83,7 @@ export class SharePartitions implements Coordinator, DeadLetterOwner {
     node: DeadLetterHost & { readonly searches: OffsetSearches; readonly clientWatch?: StartWatch },
     shareState: ShareStateClient,
     tickets: TicketOpener<SharePartitionFollowUp>,
-    answers: ResponseQueue,
+    responses: ResponseQueue,
   ) {
     this.sessions = new ShareSessions();
     this.waiting = new ShareFetchPurgatory();
@@ -93,7 +93,7 @@ export class SharePartitions implements Coordinator, DeadLetterOwner {
     this.searches = node.searches;
     this.startWatch = node.clientWatch ?? null;
     this.tickets = tickets;
-    this.answers = answers;
+    this.responses = responses;
     this.byKey = new Map();
     this.locks = new DeadlineHeap();
     this.settingsByGroup = new Map();
@@ -180,18 +180,18 @@ export class SharePartitions implements Coordinator, DeadLetterOwner {
     const entry = this.byKey.get(keyOf(groupId, partition));
     if (entry === undefined || entry.state === null) {
       const errorCode = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-      this.answers.put(ticket, { errorCode, errorMessage: null });
+      this.responses.put(ticket, { errorCode, errorMessage: null });
       return;
     }
     const settings = this.settingsOf(groupId);
     const acknowledged = acknowledge(entry.state, settings, memberId, batches, this.node.nowMs);
     if (acknowledged.kind === 'refused') {
       const { errorCode, errorMessage } = acknowledged;
-      this.answers.put(ticket, { errorCode, errorMessage });
+      this.responses.put(ticket, { errorCode, errorMessage });
       return;
     }
     this.noteLocks(entry);
-    if (acknowledged.stateBatches.length === 0) this.answers.put(ticket, DONE);
+    if (acknowledged.stateBatches.length === 0) this.responses.put(ticket, DONE);
     else
       this.write(
         entry,
@@ -216,7 +216,7 @@ export class SharePartitions implements Coordinator, DeadLetterOwner {
     const outcome = isStored ? DONE : { errorCode: errorOf(errorCode), errorMessage };
     if (entry.isStoringStart && !isStored) entry.fail(outcome.errorCode, errorMessage);
     entry.isStoringStart = false;
-    if (ticket !== NO_TICKET) this.answers.put(ticket, outcome);
+    if (ticket !== NO_TICKET) this.responses.put(ticket, outcome);
     // Another broker leads the partition, or the group's state was reset, so this broker's state is stale.
     if (outcome.errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER) this.forget(entry);
     if (transitionId !== null) this.noteDeadLetters(entry);

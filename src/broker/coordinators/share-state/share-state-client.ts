@@ -72,7 +72,7 @@ export class ShareStateClient {
   private readonly host: ShareStateHost;
   private readonly peers: PeerSender<ShareStateTag>;
   private readonly tickets: TicketOpener<ShareStateClientFollowUp>;
-  private readonly answers: ResponseQueue;
+  private readonly responses: ResponseQueue;
   private readonly retries: DeadlineHeap<PendingShareStateCall>;
   /** The tickets of the calls that another broker has not responded to. */
   private readonly sent: Set<number> = new Set();
@@ -82,13 +82,13 @@ export class ShareStateClient {
     host: ShareStateHost,
     peers: PeerSender<ShareStateTag>,
     tickets: TicketOpener<ShareStateClientFollowUp>,
-    answers: ResponseQueue,
+    responses: ResponseQueue,
   ) {
     this.node = node;
     this.host = host;
     this.peers = peers;
     this.tickets = tickets;
-    this.answers = answers;
+    this.responses = responses;
     this.retries = new DeadlineHeap();
   }
 
@@ -136,7 +136,7 @@ export class ShareStateClient {
         this.retry(asked);
         return;
       default:
-        this.answers.put(asked.ticket, result);
+        this.responses.put(asked.ticket, result);
     }
   }
 
@@ -204,6 +204,6 @@ export class ShareStateClient {
 
   private fail({ ticket, call }: PendingShareStateCall): void {
     const { kind, partition } = call;
-    this.answers.put(ticket, unavailable(kind, partition, ErrorCode.COORDINATOR_NOT_AVAILABLE));
+    this.responses.put(ticket, unavailable(kind, partition, ErrorCode.COORDINATOR_NOT_AVAILABLE));
   }
 }

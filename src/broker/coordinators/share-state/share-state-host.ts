@@ -32,7 +32,7 @@ const FLUSH_CHECK_MS = 100;
 export class ShareStateHost implements Coordinator {
   readonly topic: InternalTopic;
   private readonly node: NodeView;
-  private readonly answers: ResponseQueue;
+  private readonly responses: ResponseQueue;
   private readonly shards: ShareStateShards;
   /** The logs to prune up to `offset` once they are fsynced up to `endOffset`. */
   private readonly prunings: Map<Log, { offset: number; endOffset: number }> = new Map();
@@ -43,17 +43,17 @@ export class ShareStateHost implements Coordinator {
     node: NodeView,
     partitions: PartitionTable,
     channel: ControllerChannel,
-    answers: ResponseQueue,
+    responses: ResponseQueue,
   ) {
     this.node = node;
-    this.answers = answers;
-    this.topic = new InternalTopic(node, channel, answers, SHARE_GROUP_STATE_TOPIC_NAME);
+    this.responses = responses;
+    this.topic = new InternalTopic(node, channel, responses, SHARE_GROUP_STATE_TOPIC_NAME);
     this.nextPruneAtMs = Infinity;
     const codec = 'share.coordinator.state.topic.compression.codec';
     const shardPorts = {
       append: (target: Partition, batches: Buffer, wallMs: number) =>
         partitions.appendAsCoordinator(target, batches, wallMs),
-      reply: (ticket: number, response: object) => answers.put(ticket, response),
+      reply: (ticket: number, response: object) => responses.put(ticket, response),
       logger: node.logger,
       compressionType: node.config.int(codec) as CompressionType,
     };
@@ -77,7 +77,7 @@ export class ShareStateHost implements Coordinator {
         ? undefined
         : this.shards.find(this.topic.partitionFor(shareKey(command)));
     if (shard !== undefined) shard.submit(ticket, command, nowMs, wallMs);
-    else this.answers.put(ticket, unavailable(kind, partition, ErrorCode.NOT_COORDINATOR));
+    else this.responses.put(ticket, unavailable(kind, partition, ErrorCode.NOT_COORDINATOR));
   }
 
   onMetadataDelta(

@@ -106,7 +106,7 @@ export class MarkerWriter {
   private readonly node: NodeView;
   private readonly partitions: PartitionTable;
   private readonly groups: Pick<GroupHost, 'appendMarker'>;
-  private readonly answers: ResponseQueue;
+  private readonly responses: ResponseQueue;
   private readonly holds: HoldsMarker;
   private readonly results: MarkerResult[];
   private readonly jobs: RingQueue<Job>;
@@ -117,14 +117,14 @@ export class MarkerWriter {
     node: NodeView,
     partitions: PartitionTable,
     groups: Pick<GroupHost, 'appendMarker'>,
-    answers: ResponseQueue,
+    responses: ResponseQueue,
     holds: HoldsMarker,
   ) {
     this.holds = holds;
     this.node = node;
     this.partitions = partitions;
     this.groups = groups;
-    this.answers = answers;
+    this.responses = responses;
     this.results = [];
     this.jobs = new RingQueue();
     this.written = [];
@@ -297,7 +297,7 @@ export class MarkerWriter {
     if (pending.remaining > 0) return;
     if (pending.receipts !== undefined)
       pending.response.extension = encodeReceipts(pending.receipts);
-    this.answers.put(pending.ticket, pending.response);
+    this.responses.put(pending.ticket, pending.response);
   }
 
   /** Returns a written marker's result, or null while it waits to be committed. */

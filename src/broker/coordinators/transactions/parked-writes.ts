@@ -14,13 +14,13 @@ const WAIT_MS_MAX = 5000;
 
 export class ParkedWrites {
   private readonly node: NodeView;
-  private readonly answers: ResponseQueue;
+  private readonly responses: ResponseQueue;
   private readonly resolver: TransactionResolver;
   private readonly byTicket: Map<number, ParkedWrite> = new Map();
 
-  constructor(node: NodeView, answers: ResponseQueue, resolver: TransactionResolver) {
+  constructor(node: NodeView, responses: ResponseQueue, resolver: TransactionResolver) {
     this.node = node;
-    this.answers = answers;
+    this.responses = responses;
     this.resolver = resolver;
   }
 
@@ -44,7 +44,7 @@ export class ParkedWrites {
         resolver.checkSoon();
       } else {
         byTicket.delete(ticket);
-        this.answers.put(ticket, {});
+        this.responses.put(ticket, {});
       }
     }
     return byTicket.size < size;

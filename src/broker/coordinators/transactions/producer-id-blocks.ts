@@ -31,7 +31,7 @@ export class ProducerIdBlocks {
   private readonly node: NodeView;
   private readonly channel: ControllerChannel;
   private readonly tickets: TicketOpener<ProducerIdFollowUp>;
-  private readonly answers: ResponseQueue;
+  private readonly responses: ResponseQueue;
   private nextId = 0;
   private endId = 0;
   /** The range of the next block, if it has already been fetched. */
@@ -44,19 +44,19 @@ export class ProducerIdBlocks {
     node: NodeView,
     channel: ControllerChannel,
     tickets: TicketOpener<ProducerIdFollowUp>,
-    answers: ResponseQueue,
+    responses: ResponseQueue,
   ) {
     this.node = node;
     this.channel = channel;
     this.tickets = tickets;
-    this.answers = answers;
+    this.responses = responses;
   }
 
   /** Responds to the ticket with a new producer id, immediately or when the next block arrives. */
   respondWithNewId(ticket: number): void {
     if (this.nextId === this.endId) this.startFollowing();
     if (this.nextId === this.endId) this.waiting.push(ticket);
-    else this.answers.put(ticket, newProducer(this.nextId++));
+    else this.responses.put(ticket, newProducer(this.nextId++));
     if (this.endId - this.nextId <= PREFETCH_REMAINING) this.request();
   }
 
@@ -73,7 +73,7 @@ export class ProducerIdBlocks {
       // Fail the waiting requests with a retriable error: this broker may be registered by the time the clients retry.
       const errorCode = ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
       for (let ticket = this.waiting.shift(); ticket !== undefined; ticket = this.waiting.shift()) {
-        this.answers.put(ticket, producerIdErrorResponse(errorCode));
+        this.responses.put(ticket, producerIdErrorResponse(errorCode));
       }
       return;
     }

@@ -109,7 +109,7 @@ export class TransactionHost implements Coordinator {
   private readonly node: NodeView;
   private readonly partitions: PartitionTable;
   private readonly tickets: TicketOpener<TransactionHostFollowUp>;
-  private readonly answers: ResponseQueue;
+  private readonly responses: ResponseQueue;
   private readonly shards: TransactionShards;
   private readonly sends: TransactionSend[];
   private readonly timers: DeadlineHeap<TimedAction>;
@@ -125,22 +125,22 @@ export class TransactionHost implements Coordinator {
     peers: PeerSender<TransactionTag>,
     channel: ControllerChannel,
     tickets: TicketOpener<TransactionHostFollowUp>,
-    answers: ResponseQueue,
+    responses: ResponseQueue,
     losses: LossReports,
   ) {
     this.groups = groups;
     this.node = node;
     this.partitions = partitions;
     this.tickets = tickets;
-    this.answers = answers;
-    this.topic = new InternalTopic(node, channel, answers, TRANSACTION_STATE_TOPIC_NAME);
-    this.producerIds = new ProducerIdBlocks(node, channel, tickets, answers);
-    this.markerWriter = new MarkerWriter(node, partitions, groups, answers, (...args) =>
+    this.responses = responses;
+    this.topic = new InternalTopic(node, channel, responses, TRANSACTION_STATE_TOPIC_NAME);
+    this.producerIds = new ProducerIdBlocks(node, channel, tickets, responses);
+    this.markerWriter = new MarkerWriter(node, partitions, groups, responses, (...args) =>
       this.resolver.holdsMarker(...args),
     );
     const toOthers = new PeerTransactionChannel(node, peers);
     this.markers = new MarkerSender(this.markerPorts(toOthers), this.markerWriter);
-    this.verifier = new TransactionVerifier(node, answers, this.verifierPorts(toOthers));
+    this.verifier = new TransactionVerifier(node, responses, this.verifierPorts(toOthers));
     this.resolver = new TransactionResolver(node, partitions, {
       lookups: new CoordinatorLookups(
         toOthers,
@@ -151,7 +151,7 @@ export class TransactionHost implements Coordinator {
       ),
       lookUpLocally: (subjects) => this.lookUp(subjects),
     });
-    this.parkedWrites = new ParkedWrites(node, answers, this.resolver);
+    this.parkedWrites = new ParkedWrites(node, responses, this.resolver);
     this.shards = this.newShards();
     this.sends = [];
     this.timers = new DeadlineHeap();
@@ -169,7 +169,7 @@ export class TransactionHost implements Coordinator {
     const { nowMs, wallMs } = this.node;
     if (shard === undefined) {
       const response = transactionErrorResponse(command, ErrorCode.NOT_COORDINATOR);
-      this.answers.put(command.ticket, response);
+      this.responses.put(command.ticket, response);
     } else {
       shard.submit(command.ticket, command, nowMs, wallMs);
       this.drain();
@@ -384,11 +384,11 @@ export class TransactionHost implements Coordinator {
   }
 
   private newShards(): TransactionShards {
-    const { node, partitions, answers } = this;
+    const { node, partitions, responses } = this;
     const shardPorts = {
       append: (target: Partition, batches: Buffer, wallMs: number) =>
         partitions.appendAsCoordinator(target, batches, wallMs),
-      reply: (ticket: number, response: object) => answers.put(ticket, response),
+      reply: (ticket: number, response: object) => responses.put(ticket, response),
       logger: node.logger,
     };
     const batchBytesMax = (): number => {

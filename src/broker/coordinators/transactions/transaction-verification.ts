@@ -45,14 +45,14 @@ export interface VerifierPorts {
 
 export class TransactionVerifier {
   private readonly node: NodeView;
-  private readonly answers: ResponseQueue;
+  private readonly responses: ResponseQueue;
   private readonly ports: VerifierPorts;
   /** Sends verifications to coordinators on other brokers. */
   readonly sender: VerificationSender;
 
-  constructor(node: NodeView, answers: ResponseQueue, ports: VerifierPorts) {
+  constructor(node: NodeView, responses: ResponseQueue, ports: VerifierPorts) {
     this.node = node;
-    this.answers = answers;
+    this.responses = responses;
     this.ports = ports;
     this.sender = new VerificationSender({
       channel: ports.channel,
@@ -95,7 +95,7 @@ export class TransactionVerifier {
       const backoffMs = config.int('add.partitions.to.txn.retry.backoff.ms');
       this.ports.scheduleRetry(verification, nowMs + backoffMs);
     } else {
-      this.answers.put(ticket, errorsOf(reply, mode));
+      this.responses.put(ticket, errorsOf(reply, mode));
     }
   }
 

@@ -21,7 +21,7 @@ export function handleAlterClientQuotas(
     .find((it) => !it.remove && Number.isNaN(it.value));
   if (op !== undefined) {
     const fields = { quota: op.key, client: clientId };
-    broker.refusals.warn(
+    broker.warnings.warn(
       broker.nowMs,
       'a quota of NaN means no limit; Apache Kafka would refuse it',
       fields,

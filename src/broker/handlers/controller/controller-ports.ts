@@ -14,5 +14,5 @@ export interface ControllerPorts extends HandlerPorts {
   readonly controller: ControllerHost;
   readonly quorum: QuorumHost;
   readonly quotas: QuotaHost;
-  readonly refusals: RateLimitedWarnings;
+  readonly warnings: RateLimitedWarnings;
 }

@@ -27,7 +27,7 @@ export function handleUnregisterController(
   if (controllerId !== broker.nodeId && broker.quorum.voterIds.includes(controllerId)) {
     const message =
       'unregistering a voter blocks feature upgrades until it registers again or leaves the quorum';
-    broker.refusals.warn(broker.nowMs, message, { controllerId });
+    broker.warnings.warn(broker.nowMs, message, { controllerId });
   }
   broker.controller.submit({ kind: 'unregisterController', ticket, request });
 }

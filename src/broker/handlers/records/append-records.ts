@@ -185,6 +185,6 @@ function logRefusal(
 ): void {
   const fields = { partition, client: context.clientId, errorCode, reason: validation.reason };
   if (errorCode === ErrorCode.UNSUPPORTED_COMPRESSION_TYPE)
-    broker.refusals.warn(broker.nowMs, 'rejected a produced batch', fields);
+    broker.warnings.warn(broker.nowMs, 'rejected a produced batch', fields);
   else broker.logger.debug('rejected a produced batch', fields);
 }

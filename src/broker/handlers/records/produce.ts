@@ -239,7 +239,7 @@ function produce(
   }
   if (request.acks !== 0) respondOrPark(broker, request, parked, waits);
   else if (hasFailed) refuseWithoutResponse(broker, context, response);
-  else broker.answers.putNone(context.ticket);
+  else broker.responses.putNone(context.ticket);
 }
 
 /** With acks=0 there is no response, so closing the connection is the only way to signal an error. */
@@ -249,7 +249,7 @@ function refuseWithoutResponse(
   unsent: ProduceResponse,
 ): void {
   broker.audit?.onUnsentErrors(ticket, unsent);
-  broker.answers.refuse(ticket);
+  broker.responses.refuse(ticket);
 }
 
 function respondOrPark(

@@ -42,7 +42,7 @@ export interface RecordPorts extends HandlerPorts {
   readonly tickets: TicketOpener<RecordFollowUp>;
   readonly connections: Connections;
   readonly counters: BrokerCounters;
-  readonly refusals: RateLimitedWarnings;
+  readonly warnings: RateLimitedWarnings;
   readonly quotas: QuotaHost;
   readonly logs: LogManager;
   /** Null unless the data is in memory. */
@@ -73,7 +73,7 @@ export interface RecordPorts extends HandlerPorts {
   /** The registered schemas, for topics with schema validation. */
   readonly schemas: RegisteredSchemas;
   readonly summarizer: BatchSummarizer | null;
-  readonly answers: ResponseQueue;
+  readonly responses: ResponseQueue;
   /** Null except in a test broker. */
   readonly audit: AuditPort | null;
   /** Null unless the broker has tiered storage. */

@@ -36,11 +36,11 @@ export function repairFrames(
   if (sizeBytes > Math.min(GROWTH_MAX * maxMessageBytes, segmentBytes)) {
     const limit = sizeBytes > segmentBytes ? 'segment.bytes' : 'max.message.bytes';
     result.errorMessage = `Java consumers cannot read the batch, and it exceeds ${limit} when it is recompressed`;
-    broker.refusals.warn(broker.nowMs, `rejected a produced batch: ${result.errorMessage}`, fields);
+    broker.warnings.warn(broker.nowMs, `rejected a produced batch: ${result.errorMessage}`, fields);
     return fail(ErrorCode.MESSAGE_TOO_LARGE, reason, result);
   }
   const growth = sizeBytes > maxMessageBytes ? '; it now exceeds max.message.bytes' : '';
-  broker.refusals.warn(
+  broker.warnings.warn(
     broker.nowMs,
     `recompressing a batch that Apache Kafka would refuse${growth}`,
     fields,

@@ -25,7 +25,7 @@ export function warnIfSequenceReused(
   if (stored === undefined || crc(stored, 0) === crc(duplicate, 0)) return;
   const storedDigests = recordDigests(stored);
   if (recordDigests(duplicate).every((digest, i) => digest === storedDigests[i])) return;
-  broker.refusals.warn(
+  broker.warnings.warn(
     broker.nowMs,
     'a producer reused a sequence number for other records, which were not stored',
     {

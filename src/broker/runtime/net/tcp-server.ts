@@ -91,7 +91,7 @@ export class TcpServer {
   /** The listeners that are bound, or being bound. */
   private readonly bound: WeakSet<ListenAddress> = new WeakSet();
   private acceptsClients = true;
-  private readonly refusals: RateLimitedWarnings;
+  private readonly warnings: RateLimitedWarnings;
   private readonly servers: Map<string, readonly Server[]> = new Map();
   private readonly boundPorts: Map<string, number> = new Map();
   private readonly served: Map<number, ServerConnection> = new Map();
@@ -119,7 +119,7 @@ export class TcpServer {
     this.sendfile = new SocketSendfile(this.served, options.logger, load, options.readSync);
     this.budget = new MemoryBudget(options.memoryLimits, () => this.wake());
     this.listeners = options.listeners;
-    this.refusals = new RateLimitedWarnings(options.logger);
+    this.warnings = new RateLimitedWarnings(options.logger);
     this.clientSlots = new ConnectionSlots(options.protectedListener);
     this.controllerSlots = new ConnectionSlots(null);
   }
@@ -363,7 +363,7 @@ export class TcpServer {
     reason: string,
     fields: Record<string, string | number>,
   ): void {
-    this.refusals.warn(nowMs(), `closing connection: ${reason}`, fields);
+    this.warnings.warn(nowMs(), `closing connection: ${reason}`, fields);
     this.events?.onTurnedAway(ip, listener.name, reason);
   }
 

@@ -84,8 +84,8 @@ export class Authenticator {
   private readonly node: NodeView;
   private readonly connections: Connections;
   private readonly transport: Transport;
-  private readonly answers: ResponseQueue;
-  private readonly refusals: RateLimitedWarnings;
+  private readonly responses: ResponseQueue;
+  private readonly warnings: RateLimitedWarnings;
   private readonly secrets: Secrets;
   private readonly worker: SaslWorker;
   private readonly credentials: CredentialFinder;
@@ -103,8 +103,8 @@ export class Authenticator {
     node: NodeView,
     connections: Connections,
     transport: Transport,
-    answers: ResponseQueue,
-    refusals: RateLimitedWarnings,
+    responses: ResponseQueue,
+    warnings: RateLimitedWarnings,
     secrets: Secrets,
     worker: SaslWorker,
     credentials: CredentialFinder,
@@ -113,8 +113,8 @@ export class Authenticator {
     this.node = node;
     this.connections = connections;
     this.transport = transport;
-    this.answers = answers;
-    this.refusals = refusals;
+    this.responses = responses;
+    this.warnings = warnings;
     this.secrets = secrets;
     this.worker = worker;
     this.credentials = credentials;
@@ -193,9 +193,9 @@ export class Authenticator {
     const { response, failure, isSilent = false } = answer;
     if (failure !== null) {
       this.fail(connection, { ticket, response: isRaw || isSilent ? null : response }, failure);
-    } else if (isSilent) this.answers.putNone(ticket);
-    else if (isRaw) this.answers.putFrame(ticket, response.authBytes);
-    else this.answers.put(ticket, response);
+    } else if (isSilent) this.responses.putNone(ticket);
+    else if (isRaw) this.responses.putFrame(ticket, response.authBytes);
+    else this.responses.put(ticket, response);
   }
 
   /** Resumes the authentications whose background work has finished. Results for closed connections are dropped. */
@@ -247,7 +247,7 @@ export class Authenticator {
     const isAuthentication = requester.principal === ANONYMOUS_PRINCIPAL;
     const kind = isAuthentication ? 'authentication' : 'other';
     this.connections.turnedAway.note(requester, reason, this.node.nowMs, kind);
-    this.refusals.warn(this.node.nowMs, `closing connection: ${reason}`, {
+    this.warnings.warn(this.node.nowMs, `closing connection: ${reason}`, {
       client: `${requester.remoteAddress}:${requester.remotePort}`,
       listener: requester.listenerName,
     });
@@ -261,8 +261,8 @@ export class Authenticator {
   onDeadlines(nowMs: number): void {
     for (let next = this.failed[0]; next !== undefined && next.dueMs <= nowMs; ) {
       const { ticket, response } = next.login;
-      if (response === null) this.answers.putNone(ticket);
-      else this.answers.put(ticket, response);
+      if (response === null) this.responses.putNone(ticket);
+      else this.responses.put(ticket, response);
       this.failed.shift();
       next = this.failed[0];
     }

@@ -42,7 +42,7 @@ export function findClients(broker: RequestPorts, nowMs: number): ClientFacts[] 
   const hasLeft = (clientId: string, recurrence: Recurrence): boolean =>
     broker.connections.find(recurrence.connectionId) === undefined &&
     !isReconnecting(clientId, recurrence, nowMs);
-  for (const refusal of broker.clientRefusals.values()) {
+  for (const refusal of broker.clientErrors.values()) {
     const agoMs = nowMs - refusal.lastAtMs;
     if (agoMs > CLIENT_ERROR_RETENTION_MS) continue;
     const {

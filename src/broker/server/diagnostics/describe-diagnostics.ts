@@ -56,7 +56,7 @@ export function serveDiagnostics(
   const writer = new WireWriter();
   writeResponseHeader(writer, { correlationId }, 0);
   describeDiagnosticsApi.write(writer, response, VERSION);
-  broker.answers.putFrame(ticket, writer.toBuffer());
+  broker.responses.putFrame(ticket, writer.toBuffer());
   deliver(broker);
 }
 

@@ -8,7 +8,7 @@ import type { RecordPorts } from '../record-ports.ts';
 
 /** Returns the error code for a failed conversion. It logs the reason, because old responses have no error message. */
 export function reportConversionFailure(
-  { refusals, nowMs }: RecordPorts,
+  { warnings, nowMs }: RecordPorts,
   { clientId }: Requester,
   { validationOptions }: Partition,
   error: unknown,
@@ -19,7 +19,7 @@ export function reportConversionFailure(
     client: clientId,
     reason: error.message,
   };
-  refusals.warn(nowMs, 'cannot convert records for a client with an old message format', fields);
+  warnings.warn(nowMs, 'cannot convert records for a client with an old message format', fields);
   if (error instanceof ConversionError) return error.errorCode;
   if (!(error instanceof CompressionError)) return ErrorCode.CORRUPT_MESSAGE;
   return {
