@@ -32,7 +32,7 @@ import { StreamsMembership } from './streams-membership.ts';
 import { type RunningTask, TaskSet } from './task-set.ts';
 import { TopicMonitor } from './topic-monitor.ts';
 import { updateLayout } from './topics.ts';
-import { RateLimitedWarnings } from './warnings.ts';
+import { DistinctWarnings } from './distinct-warnings.ts';
 
 export type Counters = Record<
   'processed' | 'produced' | 'commits' | 'commitMs' | 'latencyMs' | 'rebalances' | 'recoveries',
@@ -87,7 +87,7 @@ export class Instance {
   private readonly clients: Record<'main' | 'group' | 'restore', Client>;
   private readonly updateLayout: () => Promise<boolean>;
   private readonly newCommitter: () => Committer;
-  private readonly warnings: RateLimitedWarnings;
+  private readonly warnings: DistinctWarnings;
   private readonly signal: Signal = new Signal();
   private committer: Committer | null = null;
   private failure: { readonly error: unknown } | null = null;
@@ -114,7 +114,7 @@ export class Instance {
     const groupId = topology.applicationId;
     this.settings = settings;
     this.cacheLimit = new CacheLimit(settings.asyncStepsMs);
-    this.warnings = new RateLimitedWarnings(settings.logger);
+    this.warnings = new DistinctWarnings(settings.logger);
     this.health = new Health(this, settings);
     const written = [...topology.outputTopics, ...topology.internalTopics.map((it) => it.name)];
     const limits = new TopicLimits(admin, written, settings.compressionType);

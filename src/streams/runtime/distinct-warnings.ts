@@ -4,8 +4,12 @@ import type { Logger } from '../api/running-application.ts';
 const PERIOD_MS = 10_000;
 const WARNINGS_PER_PERIOD_MAX = 20;
 
-/** Logs a limited number of warnings, so that a topic full of bad records or an outage cannot flood the log. */
-export class RateLimitedWarnings {
+/**
+ * Logs each message once in a period, and at most 20 different ones, so that a topic full of bad records or an outage cannot
+ * flood the log. The broker's `RateLimitedWarnings` does not fit: it lets the repeats of one message crowd out the others, and
+ * needs a debug level, which an application's logger lacks.
+ */
+export class DistinctWarnings {
   private readonly logger: Logger;
   private readonly logged: Set<string> = new Set();
   private periodEndMs = 0;
