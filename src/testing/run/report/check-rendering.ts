@@ -1,7 +1,7 @@
 /** Lays out the report of a check as text, as test cases and as annotations. */
 
 import { formatCount, formatList } from '../../../broker/core/why/formatting.ts';
-import type { CheckVerdict } from '../../verdict/judge/table.ts';
+import type { CheckVerdict } from '../../verdict/judge/reasons.ts';
 import type { Trial } from '../../verdict/judge/trial.ts';
 import { findingLines } from './audit-text.ts';
 import { type CheckFailure, checkFailureLines, outputLines } from './check-failure.ts';

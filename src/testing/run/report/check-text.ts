@@ -3,7 +3,7 @@
 import { assert } from '../../../base/assert.ts';
 import { formatCount, formatList } from '../../../broker/core/why/formatting.ts';
 import { type Fault, type Timing, timingOf } from '../../verdict/faults/fault.ts';
-import type { Reason } from '../../verdict/judge/table.ts';
+import type { Reason } from '../../verdict/judge/reasons.ts';
 import type { Trial } from '../../verdict/judge/trial.ts';
 import type { Reader } from '../../verdict/model/traffic.ts';
 import type { Miss, PointState } from '../../verdict/search/point-queue.ts';

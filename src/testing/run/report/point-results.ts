@@ -2,7 +2,8 @@
 import type { Fault } from '../../verdict/faults/fault.ts';
 import type { AuditFinding } from '../../verdict/findings/report-types.ts';
 import { yesIf } from '../../verdict/judge/facts.ts';
-import { judge, type PointOutcome } from '../../verdict/judge/table.ts';
+import type { PointOutcome } from '../../verdict/judge/reasons.ts';
+import { judge } from '../../verdict/judge/table.ts';
 import { faultAt, hasCommandFailed, type Trial } from '../../verdict/judge/trial.ts';
 import type { Scene } from '../../verdict/model/traffic.ts';
 import { topicOf } from '../../verdict/model/traffic.ts';

@@ -10,7 +10,8 @@ import {
   timingOf,
 } from '../../verdict/faults/fault.ts';
 import type { Facts } from '../../verdict/judge/facts.ts';
-import { judge, type Reason, type Row } from '../../verdict/judge/table.ts';
+import type { Reason } from '../../verdict/judge/reasons.ts';
+import { judge, type Row } from '../../verdict/judge/table.ts';
 import { hasArrived, hasCommandFailed, type Trial } from '../../verdict/judge/trial.ts';
 
 /** For each reason of an open verdict, the runs that it calls for. Each returns the facts that it has learned. */

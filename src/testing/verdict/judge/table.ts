@@ -8,6 +8,7 @@
 
 import { assert } from '../../../base/assert.ts';
 import { FACTS, type FactName, type Facts, type FactValue } from './facts.ts';
+import type { Reason } from './reasons.ts';
 
 /**
  * - `pass`: a finding is dropped, a run needs no explanation, and a point is covered.
@@ -18,22 +19,6 @@ import { FACTS, type FactName, type Facts, type FactValue } from './facts.ts';
  * - `open`: the reason names the runs that must come first.
  */
 export type Verdict = 'pass' | 'fail' | 'note' | 'inconclusive' | 'unprovable' | 'open';
-
-/** Why a row has its verdict. The report has the words for each reason. */
-// biome-ignore format: related reasons share a line.
-export type Reason =
-  | 'proved' | 'harmless' | 'imposed' | 'notPromised'
-  | 'allowed' | 'explain'
-  | 'capped' | 'copies' | 'uncommitted' | 'fixedCount' | 'impatient' | 'lateAck' | 'unrepeated' | 'observer' | 'batches'
-  | 'stuck' | 'movedOn' | 'failedAtOnce' | 'noCommits' | 'shortWait' | 'noRecovery'
-  | 'runControls' | 'runAgain' | 'splitBatch' | 'copyOutput' | 'starveInput' | 'withholdLong'
-  | 'notReached' | 'retried' | 'unhandled' | 'partial' | 'inputCommitted' | 'unknownFate'
-  | 'outlasted' | 'notPassed' | 'ownInput' | 'question' | 'reported'
-  | 'requested' | 'answered' | PointOutcome | CheckVerdict;
-
-/** `doubtful`: covered and without a finding, but with a doubt. `untried`: the check has ended first. */
-export type PointOutcome = 'passed' | 'failed' | 'accepted' | 'doubtful' | 'notCovered' | 'untried';
-export type CheckVerdict = 'noBugFound' | 'incomplete' | 'failed' | 'notTested' | 'interrupted';
 
 export type Row = {
   /** The values that match, for each fact that matters. */

@@ -6,7 +6,7 @@
 import { assert } from '../../../base/assert.ts';
 import type { ChaosKind } from '../faults/chaos-kinds.ts';
 import { type Fault, kindOf } from '../faults/fault.ts';
-import type { Reason } from '../judge/table.ts';
+import type { Reason } from '../judge/reasons.ts';
 import type { Point } from './points.ts';
 
 /** The points that one run tries, all with the same fault in the same form. */
