@@ -9,12 +9,12 @@ import { root, run } from '../../support/run.js';
 import { parseOptions, runSuite, selectByPattern } from '../../support/suite.js';
 import { actionCases } from './action.js';
 import { behaviourCases } from './behaviour.js';
-import { besideCases } from './beside.js';
 import { composeCases } from './compose.js';
 import { image } from './container.js';
 import { contractCases } from './contracts.js';
 import { buildBaseImage, installDocker, startDaemon } from './daemon.js';
 import { printFirstAnswers } from './measure.js';
+import { mixedClusterCases } from './mixed-cluster.js';
 import { moduleCases } from './modules.js';
 import { noticeCases } from './notices.js';
 import { adviceCases } from './projects/advice.js';
@@ -56,7 +56,7 @@ const cases = [
     ...mountCases,
     ...debeziumCases,
   ]),
-  ...withFlags({ isExclusive: true, isLong: true }, [...moduleCases, ...besideCases]),
+  ...withFlags({ isExclusive: true, isLong: true }, [...moduleCases, ...mixedClusterCases]),
 ];
 let daemon;
 

@@ -3,8 +3,8 @@
 // Kafka with a schema registry in a new process, against Apache Kafka's first container alone.
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { apacheStandIn } from '../../../suites/image/beside.js';
 import { BASE_IMAGE, buildBaseImage, startDaemon } from '../../../suites/image/daemon.js';
+import { apacheStandIn } from '../../../suites/image/mixed-cluster.js';
 import { ENVIRONMENT, nodeProgram, UNDER_ODRADEK } from '../../../suites/image/modules.js';
 import { CURRENT_KAFKA } from '../../../support/kafka-releases.js';
 import { findProgram, root, run as runProgram } from '../../../support/run.js';

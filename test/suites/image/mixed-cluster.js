@@ -11,10 +11,15 @@ import { BASE_IMAGE } from './daemon.js';
 
 const jars = fileURLToPath(new URL('../../support/kafka/kafka.sh', import.meta.url));
 const APACHE = ['apache-1', 'apache-2'];
+/** The service of Odradek's node in compose.yaml. */
+const ODRADEK = 'beside';
 const START_TIMEOUT_S = 240;
-const SERVER = ['--bootstrap-server', 'beside:9093'];
+const ADDRESS = `${ODRADEK}:9093`;
+const SERVER = ['--bootstrap-server', ADDRESS];
 
-export const besideCases = [{ name: 'compose.yaml: beside Apache Kafka', run: playBeside }];
+export const mixedClusterCases = [
+  { name: 'compose.yaml: a mixed cluster with Apache Kafka', run: playMixedCluster },
+];
 
 /** Returns the directories to mount in the base image, and the script that then starts Apache Kafka from its variables. */
 export async function apacheStandIn(version) {
@@ -32,11 +37,11 @@ export async function apacheStandIn(version) {
   return { directories, script };
 }
 
-async function playBeside() {
+async function playMixedCluster() {
   // compose.yaml names the image of this release.
   const { directories, script } = await apacheStandIn(PREVIOUS_KAFKA);
   const file = readOurs();
-  for (const name of [...APACHE, 'beside']) {
+  for (const name of [...APACHE, ODRADEK]) {
     // Two JVMs start slowly on a small machine.
     const registration = 'KAFKA_INITIAL_BROKER_REGISTRATION_TIMEOUT_MS';
     file.services[name].environment[registration] = START_TIMEOUT_S * 1000;
@@ -48,11 +53,11 @@ async function playBeside() {
       command: ['bash', '-c', script],
     });
   }
-  await withServices(file, [...APACHE, 'beside'], async (compose) => {
-    const inside = (...words) => compose('exec', '-T', 'beside', ...words);
+  await withServices(file, [...APACHE, ODRADEK], async (compose) => {
+    const inside = (...words) => compose('exec', '-T', ODRADEK, ...words);
     try {
-      await inside('cub', 'kafka-ready', '-b', 'beside:9093', '3', String(START_TIMEOUT_S));
-      await isHealthy((await compose('ps', '--quiet', 'beside')).trim());
+      await inside('cub', 'kafka-ready', '-b', ADDRESS, '3', String(START_TIMEOUT_S));
+      await isHealthy((await compose('ps', '--quiet', ODRADEK)).trim());
       await inside('kafka-topics', ...SERVER, '--create', '--topic', 'a', '--partitions', '3');
       await inside('odradek', 'produce', 'a', 'one', ...SERVER);
       const topic = await inside('kafka-topics', ...SERVER, '--describe', '--topic', 'a');
