@@ -12,10 +12,27 @@ import { newRegistryApp } from '../../../src/schema-registry/http/registry-app.t
 import type { RegistryPort } from '../../../src/schema-registry/http/registry-port.ts';
 import { silentLogger } from '../registry-client.ts';
 
+// Confluent's error codes.
+const BAD_REQUEST = 400;
+const INCOMPATIBLE_SCHEMA = 409;
+const SUBJECT_NOT_FOUND = 40401;
+const VERSION_NOT_FOUND = 40402;
+const SCHEMA_NOT_FOUND = 40403;
+const INVALID_VERSION = 42202;
+const INVALID_MODE = 42204;
+const NOT_PERMITTED = 42205;
+const REFERENCE_EXISTS = 42206;
+const INVALID_SUBJECT = 42208;
+const INVALID_RULE_SET = 42210;
+const CONTEXT_NOT_EMPTY = 42211;
+
 function newRegistry(): RegistryPort {
   const [view, schemas] = [newRegistryState(), new ParsedSchemaCache()];
   return {
-    ...{ view, schemas, clusterId: '', groupId: '' },
+    view,
+    schemas,
+    clusterId: '',
+    groupId: '',
     catchUp: async () => {},
     findLeader: async () => null,
     readRecordBytesMax: async () => Infinity,
@@ -43,10 +60,11 @@ async function call(route: string, payload?: object) {
 /** An object is expected to be a part of the response. */
 type Step = [route: string, expected: unknown, body?: object];
 
-const [INT, LONG, TEXT] = [{ schema: '"int"' }, { schema: '"long"' }, { schema: '"string"' }];
+const INT = { schema: '"int"' };
+const LONG = { schema: '"long"' };
+const TEXT = { schema: '"string"' };
 const NAMED = { schema: '{"type":"fixed","name":"F","size":1}' };
 const REFERRING = { schema: '["F"]', references: [{ name: 'F', subject: 'a' }] };
-const NOT_PERMITTED = 42205;
 const add = (subject: string, body: object, expected: unknown = {}): Step => [
   `POST /subjects/${subject}/versions`,
   expected,
@@ -65,16 +83,18 @@ const withProperties = (body: object, properties: object) => ({
 
 const SCRIPTS: Record<string, Step[]> = {
   'a soft-deleted version is found only on request': [
-    ...[add('a', INT), add('a', LONG), add('b', INT)],
+    add('a', INT),
+    add('a', LONG),
+    add('b', INT),
     ['DELETE /subjects/a/versions/2', 2],
-    ['GET /subjects/a/versions/2?deleted=false', 40402],
+    ['GET /subjects/a/versions/2?deleted=false', VERSION_NOT_FOUND],
     ['GET /subjects/a/versions/2?deleted=true', { id: 2, deleted: true }],
     ['GET /subjects/a/versions/-1', { version: 1 }],
-    ['POST /subjects/a', 40403, LONG],
+    ['POST /subjects/a', SCHEMA_NOT_FOUND, LONG],
     ['POST /subjects/a?deleted=true', { version: 2 }, LONG],
     ['DELETE /subjects/a', [1]],
-    ['GET /subjects/a/versions/1', 40401],
-    ['POST /subjects/a', 40401, INT],
+    ['GET /subjects/a/versions/1', SUBJECT_NOT_FOUND],
+    ['POST /subjects/a', SUBJECT_NOT_FOUND, INT],
     ['GET /subjects?deletedOnly=true', ['a']],
     ['GET /schemas/ids/1/subjects', ['b']],
     ['GET /schemas/ids/1/subjects?deleted=true', expect.arrayContaining(['a', 'b'])],
@@ -84,17 +104,15 @@ const SCRIPTS: Record<string, Step[]> = {
     ['GET /subjects?subjectPrefix=a', ['aa', 'ab']],
     ['GET /subjects?offset=1&limit=1', ['ab']],
     ['GET /subjects?offset=-1&limit=0', ['aa', 'ab', 'c']],
-    ['GET /subjects?limit=2147483648', 400],
-    ['GET /subjects?offset=1.5', 400],
+    ['GET /subjects?limit=2147483648', BAD_REQUEST],
+    ['GET /subjects?offset=1.5', BAD_REQUEST],
   ],
   'READONLY_OVERRIDE refuses changes even to a writable subject': [
-    ...[
-      add('a', INT),
-      mode('/a', 'READWRITE'),
-      mode('', 'READONLY'),
-      add('a', LONG),
-      mode('', 'READONLY_OVERRIDE'),
-    ],
+    add('a', INT),
+    mode('/a', 'READWRITE'),
+    mode('', 'READONLY'),
+    add('a', LONG),
+    mode('', 'READONLY_OVERRIDE'),
     add('a', { schema: '"double"' }, NOT_PERMITTED),
     ['DELETE /subjects/a', NOT_PERMITTED],
     ['DELETE /subjects/a/versions/1', NOT_PERMITTED],
@@ -103,10 +121,14 @@ const SCRIPTS: Record<string, Step[]> = {
     add('a', INT, { id: 1 }),
   ],
   'IMPORT removes only the soft-deleted versions of its own scope': [
-    ...[add('a', INT), add('b', LONG), add('c', TEXT)],
+    add('a', INT),
+    add('b', LONG),
+    add('c', TEXT),
     ['DELETE /subjects/a', [1]],
     ['DELETE /subjects/b', [1]],
-    ...[mode('', 'IMPORT', NOT_PERMITTED), mode('/a', 'IMPORT'), mode('/c?force=true', 'IMPORT')],
+    mode('', 'IMPORT', NOT_PERMITTED),
+    mode('/a', 'IMPORT'),
+    mode('/c?force=true', 'IMPORT'),
     ['GET /subjects?deleted=true', ['b', 'c']],
   ],
   'an import keeps its id and version, and overwrites no other schema': [
@@ -119,33 +141,35 @@ const SCRIPTS: Record<string, Step[]> = {
     add('b', { ...TEXT, id: 7 }, NOT_PERMITTED),
     ['GET /schemas/ids/7/versions', [{ subject: 'a', version: 5 }]],
     ['GET /schemas/ids/7?subject=a', { version: 5 }],
-    ...[mode('', 'READWRITE'), add('b', TEXT, { id: 8 })],
+    mode('', 'READWRITE'),
+    add('b', TEXT, { id: 8 }),
   ],
   'a subject is found in another context, and only an empty context can be deleted': [
-    ...[add(':.x:a', NAMED), add(':.x:b', REFERRING)],
+    add(':.x:a', NAMED),
+    add(':.x:b', REFERRING),
     ['GET /subjects/a/versions/1', { subject: ':.x:a' }],
-    ['GET /subjects/:.y:a/versions/1', 40401],
+    ['GET /subjects/:.y:a/versions/1', SUBJECT_NOT_FOUND],
     ['GET /subjects/a/versions/1/referencedby', [2]],
     ['GET /subjects/b/versions/1', { references: [{ subject: 'a', version: 1 }] }],
     [
       'GET /subjects/b/versions/1?referenceFormat=qualified',
       { references: [{ subject: ':.x:a' }] },
     ],
-    ['DELETE /subjects/:.x:a', 42206],
+    ['DELETE /subjects/:.x:a', REFERENCE_EXISTS],
     ...['b', 'a', 'b?permanent=true'].map((it): Step => [`DELETE /subjects/:.x:${it}`, [1]]),
-    ['DELETE /contexts/.x', 42211],
+    ['DELETE /contexts/.x', CONTEXT_NOT_EMPTY],
     ['DELETE /subjects/:.x:a?permanent=true', [1]],
     ['DELETE /contexts/.x', null],
-    ['DELETE /contexts/.x', 40401],
+    ['DELETE /contexts/.x', SUBJECT_NOT_FOUND],
   ],
   'metadata selects a version, and the group that it must be compatible with': [
     config('', { compatibilityGroup: 'major' }),
     add('a', withProperties(INT, { major: 1, team: 'x' })),
-    add('a', withProperties(TEXT, { major: 1 }), 409),
+    add('a', withProperties(TEXT, { major: 1 }), INCOMPATIBLE_SCHEMA),
     add('a', withProperties(TEXT, { major: 2, team: 'x' })),
     ['GET /subjects/a/metadata?key=team&value=x', { version: 2 }],
     ['GET /subjects/a/metadata?key=team&value=x&key=major&value=1', { version: 1 }],
-    ['GET /subjects/a/metadata?key=team&value=y', 40403],
+    ['GET /subjects/a/metadata?key=team&value=y', SCHEMA_NOT_FOUND],
   ],
   'normalize in the config makes two spellings one schema': [
     config('/a', { normalize: true }),
@@ -154,14 +178,15 @@ const SCRIPTS: Record<string, Step[]> = {
     ['POST /subjects/a', { id: 1 }, { schema: '{"type":"int","b":1,"a":2}' }],
   ],
   'what does not exist has its own error code': [
-    ['GET /schemas/ids/1/versions', 40403],
-    ['GET /schemas/guids/0', 40403],
-    ['GET /schemas/guids/0/ids', 40403],
-    ['GET /subjects/a/versions/2147483648', 42202],
-    ['DELETE /config/a', 40401],
-    ['DELETE /mode/a', 40401],
-    ['PUT /config/%00', 42208, {}],
-    ...[mode('', 'OTHER', 42204), mode('/%00', 'READONLY', 42208)],
+    ['GET /schemas/ids/1/versions', SCHEMA_NOT_FOUND],
+    ['GET /schemas/guids/0', SCHEMA_NOT_FOUND],
+    ['GET /schemas/guids/0/ids', SCHEMA_NOT_FOUND],
+    ['GET /subjects/a/versions/2147483648', INVALID_VERSION],
+    ['DELETE /config/a', SUBJECT_NOT_FOUND],
+    ['DELETE /mode/a', SUBJECT_NOT_FOUND],
+    ['PUT /config/%00', INVALID_SUBJECT, {}],
+    mode('', 'OTHER', INVALID_MODE),
+    mode('/%00', 'READONLY', INVALID_SUBJECT),
   ],
 };
 
@@ -215,19 +240,22 @@ const rules = (...changes: object[]) => ({
 });
 
 it.each<[object, number]>([
-  ...['', '1a', 'a b', 'a'.repeat(65)].map((name): [object, number] => [rules({ name }), 42210]),
-  [rules({ type: '' }), 42210],
-  [rules({ mode: 'UPGRADE' }), 42210],
-  [rules({}, {}), 42210],
-  [rules({ kind: 'OTHER' }), 400],
-  [rules({ disabled: 'yes' }), 400],
-  [rules({ tags: [1] }), 400],
-  [rules({ tags: 'a' }), 400],
-  [withProperties({}, { a: [] }), 400],
-  [{ version: 1.5 }, 400],
-  [{ references: {} }, 400],
-  [{ references: [{ name: 'F' }] }, 400],
-  [{ schemaTagsToAdd: [{ schemaEntity: { entityPath: 'a' } }] }, 400],
+  ...['', '1a', 'a b', 'a'.repeat(65)].map((name): [object, number] => [
+    rules({ name }),
+    INVALID_RULE_SET,
+  ]),
+  [rules({ type: '' }), INVALID_RULE_SET],
+  [rules({ mode: 'UPGRADE' }), INVALID_RULE_SET],
+  [rules({}, {}), INVALID_RULE_SET],
+  [rules({ kind: 'OTHER' }), BAD_REQUEST],
+  [rules({ disabled: 'yes' }), BAD_REQUEST],
+  [rules({ tags: [1] }), BAD_REQUEST],
+  [rules({ tags: 'a' }), BAD_REQUEST],
+  [withProperties({}, { a: [] }), BAD_REQUEST],
+  [{ version: 1.5 }, BAD_REQUEST],
+  [{ references: {} }, BAD_REQUEST],
+  [{ references: [{ name: 'F' }] }, BAD_REQUEST],
+  [{ schemaTagsToAdd: [{ schemaEntity: { entityPath: 'a' } }] }, BAD_REQUEST],
 ])('a registration with %j fails with %i', async (fields, code) => {
   expect(await call('POST /subjects/a/versions', { ...INT, ...fields })).toBe(code);
 });

@@ -81,12 +81,10 @@ describe('a sink task', () => {
     await expectToReach(() => sink.values, numbered(5));
     await first.stop();
     expect(sizes.filter((size) => size > 0)).toEqual([2, 2, 1]);
-    expect([first.states, first.topics, sink.closed, await committed(host)]).toEqual([
-      ['RUNNING'],
-      ['in'],
-      1,
-      [5],
-    ]);
+    expect(first.states).toEqual(['RUNNING']);
+    expect(first.topics).toEqual(['in']);
+    expect(sink.closed).toBe(1);
+    expect(await committed(host)).toEqual([5]);
     await kafka.produce('in', { value: 'r5' });
     host.start(SINK);
     await expectToReach(() => sink.values, numbered(6));
@@ -108,10 +106,12 @@ describe('a sink task', () => {
     await kafka.produce('in', { value: 'r3' });
     const seen = refusals;
     await waitUntil(() => refusals > seen + 1);
-    expect([kafka.requests({ api: 'Fetch' }).length, await committed(host)]).toEqual([fetches, []]);
+    expect(kafka.requests({ api: 'Fetch' })).toHaveLength(fetches);
+    expect(await committed(host)).toEqual([]);
     isDown = false;
     await expectCommitted(host, 4);
-    expect([sink.values, task.states]).toEqual([numbered(4), ['RUNNING']]);
+    expect(sink.values).toEqual(numbered(4));
+    expect(task.states).toEqual(['RUNNING']);
     expect(host.log).toEqual(['[test|task-0] writing to the sink failed, retrying: refusal 1']);
   });
 
@@ -177,7 +177,8 @@ describe('a sink task', () => {
       'consumer.override.max.poll.records': '1',
     });
     expect(await task.trace()).toMatch(/^Error: the table is gone\n\tat /);
-    expect([sink.closed, await committed(host)]).toEqual([1, []]);
+    expect(sink.closed).toBe(1);
+    expect(await committed(host)).toEqual([]);
   });
 
   it('starts at the offset to which the plug-in seeks, and consumes topics that match topics.regex', async () => {
@@ -288,7 +289,8 @@ describe('a sink task', () => {
     await waitUntil(() => host.log.length > 0);
     fault.remove();
     await expectCommitted(host, 2);
-    expect([sink.values, task.states]).toEqual([['a', 'b'], ['RUNNING']]);
+    expect(sink.values).toEqual(['a', 'b']);
+    expect(task.states).toEqual(['RUNNING']);
   });
 });
 
@@ -310,7 +312,8 @@ describe('a record that the target refuses', () => {
     expect(await task.trace()).toMatch(
       /in-0 at offset 0: too long.* errors.deadletterqueue.topic.name/,
     );
-    expect([await committed(host), task.metrics.skippedRecords]).toEqual([[], 0]);
+    expect(await committed(host)).toEqual([]);
+    expect(task.metrics.skippedRecords).toBe(0);
     expect(host.log.join().match(/too long/g)).toHaveLength(1);
   });
 
@@ -330,7 +333,8 @@ describe('a record that the target refuses', () => {
     const host = await worker(await withRecords(['a', 'b', 'c']), [refusing(report)]);
     const task = host.start({ ...SINK, ...config });
     await expectCommitted(host, 3);
-    expect([host.log, task.metrics.skippedRecords]).toEqual([[expect.stringMatching(line)], 1]);
+    expect(host.log).toEqual([expect.stringMatching(line)]);
+    expect(task.metrics.skippedRecords).toBe(1);
     expect(host.log[0]).toContain('in-0 at offset 1');
   });
 });
@@ -347,10 +351,10 @@ it('the records that a sink omits are logged and counted, and are no dead letter
   const host = await worker(kafka, [sink.plugin]);
   const task = host.start({ ...SINK, ...DEAD_LETTERS });
   await expectCommitted(host, 3);
-  expect([host.log, task.metrics.skippedRecords]).toEqual([
-    [expect.stringMatching(/skipped 2 record\(s\): outdated: in-0@0 in-0@2$/)],
-    2,
+  expect(host.log).toEqual([
+    expect.stringMatching(/skipped 2 record\(s\): outdated: in-0@0 in-0@2$/),
   ]);
+  expect(task.metrics.skippedRecords).toBe(2);
   expect(await kafka.records('dead')).toEqual([]);
 });
 
@@ -361,7 +365,8 @@ it('a record that a converter refuses is logged without its contents, and counte
   expect(host.log).toEqual([
     expect.stringMatching(/skipped a record: VALUE_CONVERTER .* in-0 at offset 0/),
   ]);
-  expect([host.log[0]!.includes('secret'), task.metrics.skippedRecords]).toEqual([false, 1]);
+  expect(host.log[0]).not.toContain('secret');
+  expect(task.metrics.skippedRecords).toBe(1);
 });
 
 describe('the dead letter queue', () => {
@@ -426,7 +431,8 @@ describe('the dead letter queue', () => {
       'errors.log.enable': 'true',
     };
     expect(await host.start(config).trace()).toContain('failed for in-0 at offset 0');
-    expect([await committed(host), (await kafka.records('dead')).length]).toEqual([[], 1]);
+    expect(await committed(host)).toEqual([]);
+    expect(await kafka.records('dead')).toHaveLength(1);
     expect(host.log.join()).not.toContain('secret text');
     await host.start({ ...config, 'errors.log.include.messages': 'true' }).trace();
     expect(host.log.join()).toContain('secret text');
