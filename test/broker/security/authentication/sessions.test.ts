@@ -1,16 +1,15 @@
-/** The SASL session rules over real sockets, as observed with Apache Kafka 4.3.1. */
-import { setTimeout as pause } from 'node:timers/promises';
+/** The SASL session rules, as observed with Apache Kafka 4.3.1. Expiry is tested in virtual time, and the rest over real sockets. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Broker, startBroker } from '../../../../src/index.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { encodeRequest } from '../../../simulator/messages.ts';
+import { authenticateVia, type SendRequest } from '../../../simulator/sasl-exchange.ts';
+import { SimBroker } from '../../../simulator/sim-broker.ts';
 import { authenticateClient } from '../../../support/authenticate.ts';
 import { framed, TcpClient } from '../../../support/tcp-client.ts';
 
 const PLAIN_MODULE = 'org.apache.kafka.common.security.plain.PlainLoginModule';
 const DELAY_MS = 50;
-/** The minimum interval between re-authentications. */
-const AGAIN_MS = 1000;
 const SESSION_MS = 3000;
 const CLOSED = 'was closed';
 const SOFTWARE = { clientSoftwareName: 'test', clientSoftwareVersion: '1' };
@@ -108,33 +107,60 @@ describe('before authentication', () => {
   });
 });
 
-describe.concurrent('a session', () => {
-  it('a SASL session that has expired is closed at its next request, not before', async () => {
-    const client = await alice();
-    await pause(SESSION_MS + 50);
-    expect(client.socket.destroyed).toBe(false);
-    await expect(client.request('Metadata', 12, { topics: null })).rejects.toThrow(CLOSED);
+describe('the expiry of a session', () => {
+  const ALICE = { mechanism: 'PLAIN', name: 'alice', password: 'a' };
+
+  function connect() {
+    const sim = new SimBroker({
+      properties: {
+        'listener.security.protocol.map':
+          'PLAINTEXT:PLAINTEXT,INNER:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
+        'sasl.enabled.mechanisms': 'PLAIN',
+        'listener.name.inner.plain.sasl.jaas.config': `${PLAIN_MODULE} required user_alice="a";`,
+        'connections.max.reauth.ms': String(SESSION_MS),
+      },
+    });
+    const connection = sim.connect('INNER');
+    const ask: SendRequest = (apiName, apiVersion, request) =>
+      sim.request(connection, apiName, apiVersion, request);
+    const expectNextRequestToClose = (): void => {
+      expect(connection.isClosed).toBe(false);
+      connection.send('Metadata', 12, { topics: null });
+      sim.runUntil(() => connection.isClosed || connection.replies.length > 0);
+      expect(connection.replies).toEqual([]);
+    };
+    return { sim, ask, expectNextRequestToClose };
+  }
+
+  it('a SASL session that has expired is closed at its next request, not before', () => {
+    const { sim, ask, expectNextRequestToClose } = connect();
+    expect(authenticateVia(ask, ALICE).sessionLifetimeMs).toBe(SESSION_MS);
+    sim.runFor(SESSION_MS / 2);
+    expect(ask('Metadata', 12, { topics: null }).brokers).toHaveLength(1);
+    sim.runFor(SESSION_MS / 2 + 1);
+    expectNextRequestToClose();
   });
 
-  it('a SASL session continues after a late re-authentication', async () => {
-    const client = await alice();
-    await pause(SESSION_MS + 50);
-    expect((await authenticateClient(client, 'PLAIN', 'alice', 'a')).errorCode).toBe(0);
-    expect((await client.request('Metadata', 12, { topics: null })).brokers).toHaveLength(1);
+  it('a SASL session continues after a late re-authentication', () => {
+    const { sim, ask } = connect();
+    expect(authenticateVia(ask, ALICE).errorCode).toBe(0);
+    sim.runFor(SESSION_MS + 1);
+    expect(authenticateVia(ask, ALICE).errorCode).toBe(0);
+    expect(ask('Metadata', 12, { topics: null }).brokers).toHaveLength(1);
   });
 
-  it('a SASL session expires for old clients too', async () => {
-    const client = await open();
-    await client.request('SaslHandshake', 1, { mechanism: 'PLAIN' });
-    const authBytes = Buffer.from('\0alice\0a');
-    expect((await client.request('SaslAuthenticate', 0, { authBytes })).errorCode).toBe(0);
-    await pause(SESSION_MS + 50);
-    await expect(client.request('Metadata', 12, { topics: null })).rejects.toThrow(CLOSED);
+  it('a SASL session expires for old clients too', () => {
+    const { sim, ask, expectNextRequestToClose } = connect();
+    ask('SaslHandshake', 1, { mechanism: 'PLAIN' });
+    expect(ask('SaslAuthenticate', 0, { authBytes: Buffer.from('\0alice\0a') }).errorCode).toBe(0);
+    sim.runFor(SESSION_MS + 1);
+    expectNextRequestToClose();
   });
+});
 
+describe('re-authentication', () => {
   it('a SASL session cannot change its principal by re-authenticating', async () => {
     const client = await alice();
-    await pause(AGAIN_MS + 50);
     expect(await authenticateClient(client, 'PLAIN', 'bob', 'b')).toMatchObject({
       errorCode: ErrorCode.SASL_AUTHENTICATION_FAILED,
       errorMessage: 'Cannot change principals during re-authentication from User.alice: User.bob',
@@ -144,7 +170,6 @@ describe.concurrent('a session', () => {
 
   it('a SASL session cannot change its mechanism, which is detected at the next request', async () => {
     const client = await alice();
-    await pause(AGAIN_MS + 50);
     const handshake = await client.request('SaslHandshake', 1, { mechanism: 'SCRAM-SHA-256' });
     expect(handshake.errorCode).toBe(0);
     const authBytes = Buffer.from('n,,n=alice,r=abc');
