@@ -4,7 +4,7 @@ import { running } from '../support/process/child.js';
 import { Odradek } from '../support/process/odradek.js';
 import { root } from '../support/run.js';
 
-export { Odradek as Program };
+export { Odradek };
 
 /** Returns a `NODE_OPTIONS` that preloads this file, after the options of the test run itself. */
 export function preloading(path: string): string {
@@ -30,7 +30,7 @@ export function buildProgram(): void {
   if (status !== 0) throw new Error('the build failed');
 }
 
-/** Kills every `Program`, but no other server of the test. */
+/** Kills every `Odradek`, but no other server of the test. */
 export async function killAll(): Promise<void> {
   for (const child of running) if (child instanceof Odradek) await child.kill();
 }

@@ -8,13 +8,13 @@ import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
-import { buildProgram, killAll, Program } from '../cli/program-process.ts';
+import { buildProgram, killAll, Odradek } from '../cli/program-process.ts';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { codeBlocksOf, root, wordsOf } from './pages.ts';
 
 type Step = { command: string; expected: string[] };
 /** `env` leads Odradek's client commands to this broker. */
-type Broker = { program: Program; env: NodeJS.ProcessEnv };
+type Broker = { program: Odradek; env: NodeJS.ProcessEnv };
 
 const TUTORIAL = 'docs/getting-started.md';
 /** Matches a command that starts a broker, up to its options. */
@@ -76,7 +76,7 @@ async function startBrokerOf(page: string): Promise<Broker> {
   const { command, expected } = stepsOf(page).find((it) => START.test(it.command))!;
   const freePorts = ['--port', '0', '--admin-port', '0', '--log-level', 'silent'];
   const args = ['start', ...wordsOf(command.replace(START, '')), ...freePorts];
-  const program = new Program(args, { cwd: directory });
+  const program = new Odradek(args, { cwd: directory });
   const [address] = await program.serving();
   await vi.waitFor(() => expect(linesOf(program.output)).toEqual(expected), 60_000);
   const admin = /admin on (\S+)/.exec(program.output)![1];

@@ -7,7 +7,7 @@ import { type StartBrokerOptions, startBroker } from '../../src/index.ts';
 import { deleteLogDirs } from '../../src/start/delete-data.ts';
 import { openSecurity } from '../../src/start/security/security.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
-import { buildProgram, killAll, Program } from '../cli/program-process.ts';
+import { buildProgram, killAll, Odradek } from '../cli/program-process.ts';
 import { runCommand } from '../cli/run-command.ts';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 
@@ -39,7 +39,7 @@ it.each([
   [
     'a cluster',
     async () => {
-      const program = new Program(['start', '--port', '0', '--brokers', '2']);
+      const program = new Odradek(['start', '--port', '0', '--brokers', '2']);
       await program.serving();
       await program.stop();
     },

@@ -11,7 +11,7 @@ import { BrokerHost } from '../../src/testing/host/broker-host.ts';
 import { startHostedBroker } from '../../src/testing/hosted/index.ts';
 import { startTestBroker, startTestCluster, type TopicAccess } from '../../src/testing/index.ts';
 import { openShared, startSharedBroker } from '../../src/testing/library/shared-broker.ts';
-import { buildProgram, killAll, Program } from '../cli/program-process.ts';
+import { buildProgram, killAll, Odradek } from '../cli/program-process.ts';
 import { waitUntil } from '../support/progress.ts';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 
@@ -223,7 +223,7 @@ async function hosted(options: object): Promise<Started> {
 async function command({ from, brokers }: { from?: string; brokers?: number }): Promise<Started> {
   const topicsFile = join(directory, 'topics.json');
   writeFileSync(topicsFile, JSON.stringify(OPTIONS.topics));
-  const program = new Program([
+  const program = new Odradek([
     ...'start --json --memory --port=0 --admin-port=0 --console --user=alice:secret --tls --strict'.split(
       ' ',
     ),

@@ -3,7 +3,7 @@ import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { layOut, memberProperties } from '../../src/start/cluster-properties.ts';
 import { nodeProperties } from '../../src/start/node-properties.ts';
 import { startTestBroker, startTestCluster } from '../../src/testing/index.ts';
-import { buildProgram, killAll, Program } from '../cli/program-process.ts';
+import { buildProgram, killAll, Odradek } from '../cli/program-process.ts';
 import { freePorts } from '../support/free-port.js';
 import { TcpClient } from '../support/tcp-client.ts';
 import { temporaryDirectory } from '../support/temporary-directory.js';
@@ -75,7 +75,7 @@ it.each([
 it('odradek start --testing takes --ports and --strict', async () => {
   const ports = await freePorts(3);
   const args = ['start', '--testing', '--memory', '--strict', `--ports=${ports}`];
-  const addresses = await new Program(args).serving();
+  const addresses = await new Odradek(args).serving();
   expect(addresses).toEqual(ports.map((port) => `${HOST}:${port}`));
   expect(await autoCreate(addresses[1]!)).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
 });

@@ -5,7 +5,7 @@ import { afterEach, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { Client } from '../../src/client/client.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
 import { readRecords } from '../../src/testing/topics/read-records.ts';
-import { buildProgram, killAll, Program } from '../cli/program-process.ts';
+import { buildProgram, killAll, Odradek } from '../cli/program-process.ts';
 
 const SASL_ONLY = {
   listeners: 'SASL_PLAINTEXT://127.0.0.1:0',
@@ -48,7 +48,7 @@ it.each([
 
 it('odradek start creates the topics of --topic with only a SASL listener', async () => {
   const overrides = Object.entries(SASL_ONLY).map(([key, value]) => `-o${key}=${value}`);
-  const program = new Program(['start', '--memory', '--topic=a', '--topic=b:3', ...overrides]);
+  const program = new Odradek(['start', '--memory', '--topic=a', '--topic=b:3', ...overrides]);
   expect(await partitionCounts(await program.serving())).toEqual({ a: 1, b: 3 });
 });
 

@@ -10,7 +10,7 @@ import { startBroker } from '../../../src/index.ts';
 import { isLink } from '../../../src/platform/files/symbolic-links.ts';
 import { deleteLogDirs } from '../../../src/start/delete-data.ts';
 import { startTestBroker } from '../../../src/testing/index.ts';
-import { Program } from '../../cli/program-process.ts';
+import { Odradek } from '../../cli/program-process.ts';
 import { moveAndLink } from '../../cli/project/foreign-tree.ts';
 import { runCommand } from '../../cli/run-command.ts';
 import { waitUntil } from '../../support/progress.ts';
@@ -186,7 +186,7 @@ it.each([METADATA, `${METADATA}/${FIRST}.log`])(
   'odradek start names a broken link in place of %s, without a stack trace or a report of lost data',
   async (path) => {
     breakLink(path);
-    const program = new Program(['start', '--port', '0', '--data-dir', data]);
+    const program = new Odradek(['start', '--port', '0', '--data-dir', data]);
     const [status] = await once(program.child, 'close');
     expect([status, program.output]).toEqual([
       1,

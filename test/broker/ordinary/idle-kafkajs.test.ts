@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Kafka, logLevel } from 'kafkajs';
 import { afterEach, beforeAll, expect, it, onTestFinished } from 'vitest';
-import { buildProgram, killAll, Program } from '../../cli/program-process.ts';
+import { buildProgram, killAll, Odradek } from '../../cli/program-process.ts';
 import { runCommand } from '../../cli/run-command.ts';
 import { freePort } from '../../support/free-port.js';
 import { TcpClient } from '../../support/tcp-client.ts';
@@ -62,7 +62,7 @@ async function waitForExpiry(port: number): Promise<void> {
 /** Starts the nodes and a producer, and creates the topic. */
 async function start(count: number) {
   const nodes = await planNodes(count);
-  const programs = nodes.map(({ args }) => new Program(args));
+  const programs = nodes.map(({ args }) => new Odradek(args));
   const brokers = (await Promise.all(programs.map((it) => it.serving()))).flat();
   const run = async (line: string) =>
     String((await runCommand([...line.split(' '), '-b', brokers.join()])).stdout);
@@ -71,7 +71,7 @@ async function start(count: number) {
   const restart = async () => {
     for (const [i, { args, port }] of nodes.entries()) {
       expect(await programs[i]!.stop()).toBe(0);
-      await new Program(args).serving();
+      await new Odradek(args).serving();
       await waitForFullIsr(port);
     }
   };

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { Kafka, logLevel } from 'kafkajs';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { openRecording } from '../../../src/testing/index.ts';
-import { buildProgram, killAll, Program } from '../../cli/program-process.ts';
+import { buildProgram, killAll, Odradek } from '../../cli/program-process.ts';
 
 /** Several parts' worth. */
 const RECORDS = 50;
@@ -28,7 +28,7 @@ it('a kafkajs consumer group keeps reading across recording parts, and a kill le
   const dataDir = join(directory, 'data');
   const recorded = ['--record', record, '--record-megabytes', '1'];
   const args = ['start', '--port', '0', '--data-dir', dataDir, ...recorded];
-  const program = new Program(args);
+  const program = new Odradek(args);
   const kafka = new Kafka({ brokers: await program.serving(), logLevel: logLevel.NOTHING });
   const producer = kafka.producer({ transactionalId: 'orders', maxInFlightRequests: 1 });
   const consumer = kafka.consumer({ groupId: 'billing' });
@@ -60,7 +60,7 @@ it('a kafkajs consumer group keeps reading across recording parts, and a kill le
   expect(openRecording(record).run()).toEqual({ kind: 'cut' });
 
   // The next process keeps the killed one's recording as the previous part.
-  const next = new Program(args);
+  const next = new Odradek(args);
   await next.serving();
   expect(await next.stop()).toBe(0);
   expect(openRecording(`${record}.before`).run()).toEqual({ kind: 'cut' });

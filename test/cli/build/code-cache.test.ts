@@ -17,7 +17,7 @@ import { promisify } from 'node:util';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { root } from '../../support/run.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
-import { buildProgram, Program, preloading } from '../program-process.ts';
+import { buildProgram, Odradek, preloading } from '../program-process.ts';
 
 const runner = fileURLToPath(new URL('../../../bin/compiled.cjs', import.meta.url));
 const RUN = 'require(process.argv[1]).runCommand(process.argv[2], false);';
@@ -122,7 +122,7 @@ it('odradek start announces a restart only on a directory where a node has run',
   );
   const env = { ...process.env, NODE_OPTIONS: `--require ${JSON.stringify(listener)}` };
   for (const isRestart of [false, true]) {
-    const program = new Program(['start', '--port=0', `--data-dir=${join(dist, 'data')}`], { env });
+    const program = new Odradek(['start', '--port=0', `--data-dir=${join(dist, 'data')}`], { env });
     await program.serving();
     expect(await program.stop()).toBe(0);
     expect(program.output.includes('RESTART')).toBe(isRestart);

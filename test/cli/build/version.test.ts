@@ -13,7 +13,7 @@ import { afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vite
 import { builtCommit } from '../../../config/build/build-state.js';
 import { findCommit } from '../../../config/build/commit.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
-import { buildProgram, Program } from '../program-process.ts';
+import { buildProgram, Odradek } from '../program-process.ts';
 
 const root = join(import.meta.dirname, '../../..');
 const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
@@ -119,7 +119,7 @@ describe('the built command', () => {
   });
 
   it('gives both in its first log line and in its metrics', async () => {
-    const program = new Program(
+    const program = new Odradek(
       'start --memory --port=0 --admin-port=0 --log-level=info'.split(' '),
     );
     try {

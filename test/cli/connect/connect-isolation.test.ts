@@ -6,7 +6,7 @@ import { restClient } from '../../connect/worker/herder/test-worker.ts';
 import { accepts } from '../../support/accepts.js';
 import { expectToReach, waitUntil } from '../../support/progress.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
-import { buildProgram, IN_512_MEGABYTES, killAll, Program } from '../program-process.ts';
+import { buildProgram, IN_512_MEGABYTES, killAll, Odradek } from '../program-process.ts';
 
 /** A source that misbehaves while the file `armed` exists. Its task listens on a port, which shows that it is alive. */
 const PLUGIN = `
@@ -55,7 +55,7 @@ async function start(workerSetting = 'offset.storage.partitions=1', env = IN_512
   write('worker.properties', `value.converter=StringConverter\n${workerSetting}`);
   const connect = '--connect-port 0 --connect-plugin faulty.mjs --connect-worker worker.properties';
   const line = `start --memory -p 0 --override odradek.service.heap.megabytes=128 ${connect}`;
-  const program = new Program(line.split(' '), { cwd, env });
+  const program = new Odradek(line.split(' '), { cwd, env });
   await program.serving();
   const announced = /Connect on http:\/\/(\S+)/;
   const [, address] = await waitUntil(() => announced.exec(program.output));

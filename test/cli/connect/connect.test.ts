@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { startTestBroker } from '../../../src/testing/index.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
-import { buildProgram, killAll, Program } from '../program-process.ts';
+import { buildProgram, killAll, Odradek } from '../program-process.ts';
 
 const POLL = { timeout: Number(process.env['POLL_TIMEOUT_MS'] ?? 120_000), interval: 20 };
 const timeoutMs = POLL.timeout;
@@ -24,18 +24,18 @@ function write(files: Record<string, string>): void {
 }
 const read = (name: string) =>
   existsSync(join(cwd, name)) ? readFileSync(join(cwd, name), 'utf8') : '';
-const run = (line: string) => new Program(line.split(' '), { cwd });
+const run = (line: string) => new Odradek(line.split(' '), { cwd });
 
-async function outputOf(program: Program): Promise<[unknown, string]> {
+async function outputOf(program: Odradek): Promise<[unknown, string]> {
   await new Promise((resolve) => program.child.once('close', resolve));
   return [await program.ended, program.output];
 }
 
-async function find(program: Program, pattern: RegExp): Promise<string> {
+async function find(program: Odradek, pattern: RegExp): Promise<string> {
   await expect.poll(() => program.output, POLL).toMatch(pattern);
   return pattern.exec(program.output)![1]!;
 }
-const urlOf = (program: Program) => find(program, /^odradek: Connect on (http[^\s,]+)/m);
+const urlOf = (program: Odradek) => find(program, /^odradek: Connect on (http[^\s,]+)/m);
 
 describe('odradek connect', () => {
   it('copies a file through a cluster that requires a password, and resumes after a restart', async () => {
@@ -64,7 +64,7 @@ describe('odradek connect', () => {
       'sink.json': SINK.replace(',"file":"out.txt"', ''),
     });
     const words = ['connect-standalone.sh', 'worker.properties', 'source.properties', 'sink.json'];
-    const program = new Program(words, {
+    const program = new Odradek(words, {
       cwd,
       stdio: ['pipe', 'pipe', 'pipe', process.platform === 'win32' ? 'ipc' : 'ignore'],
     });

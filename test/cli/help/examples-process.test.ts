@@ -11,7 +11,7 @@ import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { EXAMPLES } from '../../../src/cli/help/examples.ts';
 import { freePort } from '../../support/free-port.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
-import { buildProgram, killAll, Program } from '../program-process.ts';
+import { buildProgram, killAll, Odradek } from '../program-process.ts';
 
 const TIMEOUT_MS = 300_000;
 const cwd = temporaryDirectory();
@@ -78,7 +78,7 @@ async function shell(line: string): Promise<string> {
 }
 
 async function startBroker(options: string): Promise<{ readonly [name: string]: string }> {
-  const broker = new Program(`start --memory --port 0 --json ${options}`.split(' '), { cwd, env });
+  const broker = new Odradek(`start --memory --port 0 --json ${options}`.split(' '), { cwd, env });
   const line = () => JSON.parse(/^\{"bootstrapServers".*$/m.exec(broker.output)![0]);
   return vi.waitFor(line, TIMEOUT_MS);
 }

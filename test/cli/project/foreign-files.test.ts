@@ -22,7 +22,7 @@ import { recordingPath, removeRecording } from '../../../src/testing/vitest/test
 import { freePort } from '../../support/free-port.js';
 import { waitUntil } from '../../support/progress.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
-import { buildProgram, killAll, Program } from '../program-process.ts';
+import { buildProgram, killAll, Odradek } from '../program-process.ts';
 import { runCommand } from '../run-command.ts';
 import { ForeignTree, moveAndLink, pathsBelow } from './foreign-tree.ts';
 
@@ -112,7 +112,7 @@ async function composeFile(): Promise<void> {
 /** Runs a command in a process of its own, and stops a broker in the foreground once it is ready. */
 async function odradek(line: string): Promise<{ code: unknown; output: string }> {
   const env = { ...process.env, TMPDIR: tree.top, TEMP: tree.top, ODRADEK_CACHE: tree.top };
-  const program = new Program(line.split(' '), { cwd: tree.project, env });
+  const program = new Odradek(line.split(' '), { cwd: tree.project, env });
   const closed = once(program.child, 'close');
   if (/^start (?!.*--detach)/.test(line))
     await program.serving().then(

@@ -12,7 +12,7 @@ import { freePort, freePorts } from '../../support/free-port.js';
 import { waitUntil } from '../../support/progress.ts';
 import { TcpClient } from '../../support/tcp-client.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
-import { buildProgram, killAll, Program, preloading } from '../program-process.ts';
+import { buildProgram, killAll, Odradek, preloading } from '../program-process.ts';
 
 const pathOf = (relative: string) => fileURLToPath(new URL(relative, import.meta.url));
 const PATIENT = { timeout: 60_000 };
@@ -79,7 +79,7 @@ it('--detach prints the warnings of the startup, and logs shows them after the s
     expect.stringMatching(/orders.* 3 partition/),
     expect.stringContaining('num.partitons'),
   ]);
-  const follower = new Program(['logs', '--follow'], { cwd: subfolder, env: environment() });
+  const follower = new Odradek(['logs', '--follow'], { cwd: subfolder, env: environment() });
   const closed = once(follower.child, 'close');
   await expect.poll(() => follower.output, PATIENT).toMatch(/Z WARN .*num\.partitons/);
   await odradek('stop');
@@ -236,7 +236,7 @@ it('the command that startup suggests quotes a path with a space', async () => {
 it("a client command uses the project's broker, or says that it uses the one on 9092", async () => {
   const port = await freePort();
   const args = ['start', '--memory', `--port=${port}`, '--topic=ours'];
-  await new Program(args, { cwd: root, env: environment() }).serving();
+  await new Odradek(args, { cwd: root, env: environment() }).serving();
   expect(await odradek('topics list')).toEqual({
     code: 0,
     stdout: expect.stringContaining('ours'),
@@ -272,7 +272,7 @@ it.each([9092, 19092])(
       code: 1,
       stderr: expect.stringContaining(reason),
     });
-    const consumer = new Program(['consume', 'ours'], { cwd: root, env: environment() });
+    const consumer = new Odradek(['consume', 'ours'], { cwd: root, env: environment() });
     await waitUntil(() => consumer.output.includes('\n'));
     expect(consumer.output).toContain(reason);
   },

@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { waitUntil } from '../../support/progress.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
-import { buildProgram, killAll, Program } from '../program-process.ts';
+import { buildProgram, killAll, Odradek } from '../program-process.ts';
 
 const ODRADEK = fileURLToPath(new URL('../../../bin/odradek.js', import.meta.url));
 const directory = temporaryDirectory();
@@ -23,10 +23,10 @@ function newTemporaryDirectory() {
 
 beforeAll(async () => {
   buildProgram();
-  const broker = new Program(['start', '--memory', '--port', '0']);
+  const broker = new Odradek(['start', '--memory', '--port', '0']);
   bootstrap = ['-b', (await broker.serving())[0]!];
   const values = Array.from({ length: 3 }, () => 'x'.repeat(10_000));
-  expect(await new Program(['produce', 'pages', ...values, ...bootstrap]).ended).toBe(0);
+  expect(await new Odradek(['produce', 'pages', ...values, ...bootstrap]).ended).toBe(0);
 });
 
 afterAll(killAll);
@@ -36,7 +36,7 @@ it('stops a running query on SIGINT and leaves no file behind', async () => {
   const output = join(directory, 'endless.csv');
   const endless = 'from range(1000000000000000) where range < 100000 or hash(range) = 1';
   const query = `from pages; copy (${endless}) to '${output}'`;
-  const program = new Program(['sql', query, ...bootstrap], { env });
+  const program = new Odradek(['sql', query, ...bootstrap], { env });
   await waitUntil(
     () => existsSync(output),
     () => `the query to start: ${program.output}`,

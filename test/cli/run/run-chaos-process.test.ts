@@ -8,7 +8,7 @@ import { runInForeground } from '../../../src/platform/process/foreground-comman
 import { accepts } from '../../support/accepts.js';
 import { waitUntil } from '../../support/progress.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
-import { buildProgram, killAll, Program } from '../program-process.ts';
+import { buildProgram, killAll, Odradek } from '../program-process.ts';
 
 const PROGRAMS = fileURLToPath(
   new URL('../../suites/clients/node/chaos-programs.js', import.meta.url),
@@ -17,7 +17,7 @@ const DOUBLES = [process.execPath, PROGRAMS, 'retry-without-idempotence', 'buggy
 const node = (code: string): string[] => [process.execPath, '-e', code];
 
 async function run(options: string[], command: string[]): Promise<[number | string, string]> {
-  const program = new Program(['run', '--topic', 'orders', ...options, '--', ...command]);
+  const program = new Odradek(['run', '--topic', 'orders', ...options, '--', ...command]);
   await new Promise((resolve) => program.child.once('close', resolve));
   return [await program.ended, program.output];
 }
@@ -68,7 +68,7 @@ it('tries no seed if the command fails without faults, and exits as the command 
 
 it('starts no further run after a signal that the command has handled', async () => {
   const waits = `process.on('SIGTERM', () => process.exit(0)); console.log('waiting'); setInterval(() => {}, 1000)`;
-  const program = new Program(['run', '--chaos', '--runs', '5', '--', ...node(waits)]);
+  const program = new Odradek(['run', '--chaos', '--runs', '5', '--', ...node(waits)]);
   await waitUntil(() => program.output.includes('waiting'), 'the command to start');
   expect(await program.stop()).toBe('SIGTERM');
   expect(program.output).toBe('waiting\nodradek chaos: interrupted in the run without faults\n');
@@ -109,7 +109,7 @@ it('fails without running the command if the worker cannot start', async () => {
 
 it('ends the worker after a signal that arrives before the command has started', async () => {
   const listens = `s = net.createServer().listen(0, '127.0.0.1', () => console.log('port', s.address().port))`;
-  const program = new Program([
+  const program = new Odradek([
     'run',
     '--chaos',
     '--worker',

@@ -8,7 +8,7 @@ import { afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { freePort } from '../../support/free-port.js';
 import { writeStack } from '../../support/seeded-stack.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
-import { buildProgram, killAll, Program } from '../program-process.ts';
+import { buildProgram, killAll, Odradek } from '../program-process.ts';
 
 const PROGRAMS = fileURLToPath(new URL('hint-programs.cjs', import.meta.url));
 const KAFKAS_RESPONSES = ['--strict', '--short-waits'];
@@ -24,7 +24,7 @@ afterEach(killAll);
 /** `words` are the name of a program in hint-programs.cjs, and the exit code that replaces its own. */
 async function run(words: string, options: readonly string[] = []) {
   const command = [process.execPath, '--no-warnings', PROGRAMS, ...words.split(' ')];
-  const program = new Program(['run', ...options, '--', ...command], { cwd, stdio: 'pipe' });
+  const program = new Odradek(['run', ...options, '--', ...command], { cwd, stdio: 'pipe' });
   const [code] = await once(program.child, 'close');
   const lines = program.output.split('\n').map((it) => it.trim());
   return { code, lines: lines.filter((it) => it !== '') };

@@ -6,7 +6,7 @@ import { afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { startTestBroker } from '../../../src/testing/index.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { byTier } from '../../support/tier.ts';
-import { buildProgram, killAll, Program } from '../program-process.ts';
+import { buildProgram, killAll, Odradek } from '../program-process.ts';
 
 const load = createRequire(import.meta.url);
 const { kafkaAt } = load('./hint-programs.cjs');
@@ -34,7 +34,7 @@ async function linesOfRun(mistake: string, { strict, config = {} }: Setup): Prom
   ];
   const command = [process.execPath, '--no-warnings', SUITE, mistake, String(TEST_COUNT)];
   const words = ['run', '--topic', 'purchases', ...options, '--', ...command];
-  const program = new Program(words, { cwd, stdio: 'pipe' });
+  const program = new Odradek(words, { cwd, stdio: 'pipe' });
   expect(await once(program.child, 'close')).toEqual([1, null]);
   return program.output.split('\n').flatMap((it) => it.trim() || []);
 }

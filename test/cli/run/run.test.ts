@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { accepts } from '../../support/accepts.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
-import { buildProgram, killAll, Program } from '../program-process.ts';
+import { buildProgram, killAll, Odradek } from '../program-process.ts';
 
 const KAFKAJS = JSON.stringify(
   fileURLToPath(new URL('../../../node_modules/kafkajs', import.meta.url)),
@@ -21,7 +21,7 @@ const cwd = temporaryDirectory();
 beforeAll(buildProgram);
 afterEach(killAll);
 
-class Run extends Program {
+class Run extends Odradek {
   /** Resolves to the exit status when the output is complete. */
   readonly closed = once(this.child, 'close').then(([code, signal]) => code ?? signal);
 

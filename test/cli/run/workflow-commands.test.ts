@@ -2,7 +2,7 @@
 import { afterEach, beforeAll, expect, it, vi } from 'vitest';
 import { startTestBroker } from '../../../src/testing/index.ts';
 import { root } from '../../support/run.js';
-import { buildProgram, killAll, Program } from '../program-process.ts';
+import { buildProgram, killAll, Odradek } from '../program-process.ts';
 import { runCommand } from '../run-command.ts';
 
 const NAMES = ['##[error]forged', '::error::forged', 'a\n::error::forged'];
@@ -19,7 +19,7 @@ async function outputOf(options: string, program: string): Promise<string> {
     (async () => { ${program} })();`;
   const args = ['run', ...options.split(' '), '--', process.execPath, '-e', script];
   const env = { ...process.env, GITHUB_STEP_SUMMARY: '' };
-  const odradek = new Program(args, { cwd: root, env, endEvent: 'close' });
+  const odradek = new Odradek(args, { cwd: root, env, endEvent: 'close' });
   await odradek.ended;
   return odradek.output;
 }

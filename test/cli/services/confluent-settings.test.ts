@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
 import { type Broker, startBroker } from '../../../src/index.ts';
 import { sendRequest } from '../../schema-registry/registry-client.ts';
-import { buildProgram, killAll, Program } from '../program-process.ts';
+import { buildProgram, killAll, Odradek } from '../program-process.ts';
 
 const PAGE = 'http://ui.example.com';
 
@@ -18,11 +18,11 @@ beforeAll(async () => {
 afterEach(killAll);
 afterAll(() => broker.stop());
 
-function run(args: string[], variables: Record<string, string>): Program {
-  return new Program(args, { env: { ...process.env, ...variables } });
+function run(args: string[], variables: Record<string, string>): Odradek {
+  return new Odradek(args, { env: { ...process.env, ...variables } });
 }
 
-async function urlOf(program: Program, service: string): Promise<{ url: string }> {
+async function urlOf(program: Odradek, service: string): Promise<{ url: string }> {
   const pattern = new RegExp(`${service} on (http[^\\s,]+)`);
   await vi.waitFor(() => expect(program.output).toMatch(pattern), 120_000);
   return { url: pattern.exec(program.output)![1]! };

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { request } from 'node:https';
 import { afterEach, beforeAll, expect, it } from 'vitest';
-import { buildProgram, killAll, Program } from '../program-process.ts';
+import { buildProgram, killAll, Odradek } from '../program-process.ts';
 
 beforeAll(buildProgram);
 afterEach(killAll);
@@ -10,14 +10,14 @@ afterEach(killAll);
 const MEMORY = ['start', '--port', '0', '--memory'];
 
 /** Waits until the program's output matches the pattern, and returns the first capture group. */
-async function printed(program: Program, pattern: RegExp): Promise<string> {
+async function printed(program: Odradek, pattern: RegExp): Promise<string> {
   await expect.poll(() => program.output, { timeout: 60_000 }).toMatch(pattern);
   return pattern.exec(program.output)![1]!;
 }
 
 it('uses the certificate, users and schema registry of the broker that embeds it', async () => {
   const secured = ['--tls', '--user', 'alice:secret'];
-  const program = new Program([...MEMORY, '--rest', '0', '--schema-registry', '0', ...secured]);
+  const program = new Odradek([...MEMORY, '--rest', '0', '--schema-registry', '0', ...secured]);
   const url = await printed(program, /REST proxy on (https:\S+)/);
   const ca = readFileSync(await printed(program, /--tls-ca (\S+)/));
   const ask = (auth: string): Promise<string> =>
@@ -40,9 +40,9 @@ it('uses the certificate, users and schema registry of the broker that embeds it
 });
 
 it('runs standalone for an external broker', async () => {
-  const broker = new Program(MEMORY);
+  const broker = new Odradek(MEMORY);
   const [address] = await broker.serving();
-  const proxy = new Program(['rest', '--port', '0', '--bootstrap-server', address!]);
+  const proxy = new Odradek(['rest', '--port', '0', '--bootstrap-server', address!]);
   const url = await printed(proxy, /REST proxy on (\S+), for /);
   expect(await (await fetch(`${url}/topics`)).json()).toEqual([]);
   expect(await proxy.stop()).toBe(0);

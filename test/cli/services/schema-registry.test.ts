@@ -2,7 +2,7 @@
 import { afterEach, beforeAll, expect, it, vi } from 'vitest';
 import { startBroker } from '../../../src/index.ts';
 import { sendRequest } from '../../schema-registry/registry-client.ts';
-import { buildProgram, killAll, Program } from '../program-process.ts';
+import { buildProgram, killAll, Odradek } from '../program-process.ts';
 
 beforeAll(buildProgram);
 afterEach(killAll);
@@ -17,7 +17,7 @@ it('a standalone registry with --acls lets only authorized users register a sche
     },
   });
   const connection = ['-b', broker.bootstrapServers, '--user', 'root:root-secret'];
-  const program = new Program(['schema-registry', '--acls', '--port', '0', ...connection]);
+  const program = new Odradek(['schema-registry', '--acls', '--port', '0', ...connection]);
   const address = /schema registry on (\S+)/;
   await vi.waitFor(() => expect(program.output).toMatch(address), 120_000);
   const registerAs = (user: string) =>

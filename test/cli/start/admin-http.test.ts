@@ -8,7 +8,7 @@ import { runCommandLine } from '../../../src/cli/command-line.ts';
 import { describeFetchError } from '../../../src/http/real-fetch.ts';
 import { startBroker } from '../../../src/index.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
-import { buildProgram, killAll, Program, preloading } from '../program-process.ts';
+import { buildProgram, killAll, Odradek, preloading } from '../program-process.ts';
 import { runCommand } from '../run-command.ts';
 
 beforeAll(buildProgram);
@@ -30,7 +30,7 @@ async function startServer(respond: RequestListener, closedCount = 0) {
 async function run(command: string) {
   const preload = fileURLToPath(new URL('late-http-parser.cjs', import.meta.url));
   const NODE_OPTIONS = preloading(preload);
-  const program = new Program(command.split(' '), { env: { ...process.env, NODE_OPTIONS } });
+  const program = new Odradek(command.split(' '), { env: { ...process.env, NODE_OPTIONS } });
   const [exitCode] = await once(program.child, 'close');
   return { exitCode, output: program.output };
 }

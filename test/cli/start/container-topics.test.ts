@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { freePort } from '../../support/free-port.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
-import { buildProgram, killAll, Program } from '../program-process.ts';
+import { buildProgram, killAll, Odradek } from '../program-process.ts';
 import { runCommand } from '../run-command.ts';
 
 const PATIENTLY = { timeout: 60_000, interval: 200 };
@@ -19,7 +19,7 @@ beforeEach(async () => {
 afterEach(killAll);
 
 /** Starts a broker. Node 1 is also the only controller. */
-async function startNode(id: number, variables: Record<string, string>): Promise<Program> {
+async function startNode(id: number, variables: Record<string, string>): Promise<Odradek> {
   const controller = id === 1 ? `,CONTROLLER://127.0.0.1:${controllerPort}` : '';
   const env = {
     ...process.env,
@@ -31,18 +31,18 @@ async function startNode(id: number, variables: Record<string, string>): Promise
     KAFKA_LOG_DIRS: join(cwd, String(id)).replaceAll('\\', '/'),
     ...variables,
   };
-  return new Program(['start', '--container'], { cwd, env });
+  return new Odradek(['start', '--container'], { cwd, env });
 }
 
-async function ask(node: Program, line: string): Promise<string> {
+async function ask(node: Odradek, line: string): Promise<string> {
   const servers = (await node.serving()).join();
   return (await runCommand([...line.split(' '), '-b', servers])).stdout.toString();
 }
 
-async function replicasOf(node: Program, topic: string): Promise<string | undefined> {
+async function replicasOf(node: Odradek, topic: string): Promise<string | undefined> {
   const servers = (await node.serving()).join();
   const words = ['kafka-topics', '--bootstrap-server', servers, '--describe', '--topic', topic];
-  const program = new Program(words);
+  const program = new Odradek(words);
   await new Promise((resolve) => program.child.once('close', resolve));
   return /ReplicationFactor: (\d+)/.exec(program.output)?.[1];
 }

@@ -9,7 +9,7 @@ import { accepts } from '../../support/accepts.js';
 import { freePorts } from '../../support/free-port.js';
 import { addressesIn } from '../../support/process/child.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
-import { buildProgram, Program } from '../program-process.ts';
+import { buildProgram, Odradek } from '../program-process.ts';
 
 const ODRADEK = fileURLToPath(new URL('../../../bin/odradek.js', import.meta.url));
 const DETACH = ['start', '--detach', '--port', '0'];
@@ -132,7 +132,7 @@ it('a broker shuts down if --detach is killed while it waits for the startup', a
     'odradek.cluster.id=MkU3OEVBNTcwNTJENDM2Qg',
   ].flatMap((it) => ['-o', it]);
   const words = ['start', '--detach', '--memory', `--admin-port=${adminPort}`, ...config];
-  const waiting = new Program(words, { cwd: directory, env: environment() });
+  const waiting = new Odradek(words, { cwd: directory, env: environment() });
   const isRunning = () => accepts(`127.0.0.1:${adminPort}`);
   await expect.poll(isRunning, PATIENT).toBe(true);
   await waiting.stop('SIGKILL');

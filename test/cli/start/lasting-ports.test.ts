@@ -9,13 +9,13 @@ import { findFreePorts } from '../../../src/platform/net/free-ports.ts';
 import { accepts } from '../../support/accepts.js';
 import { waitUntil } from '../../support/progress.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
-import { buildProgram, killAll, Program, preloading } from '../program-process.ts';
+import { buildProgram, killAll, Odradek, preloading } from '../program-process.ts';
 
 const DETACH = 'start --detach --memory --port 0 --json';
 const SERVICES = '--admin-port 0 --console --schema-registry 0 --rest 0 --connect-port 0';
 let directory = '';
 
-function launch(line: string, firstPorts: readonly number[] = [], variables: object = {}): Program {
+function launch(line: string, firstPorts: readonly number[] = [], variables: object = {}): Odradek {
   const env = {
     ...process.env,
     ...{ TMPDIR: directory, TEMP: directory, SYSTEM_PORTS: join(directory, 'system-ports') },
@@ -23,15 +23,15 @@ function launch(line: string, firstPorts: readonly number[] = [], variables: obj
     FIRST_PORTS: JSON.stringify(firstPorts),
     ...variables,
   };
-  return new Program(line.split(' '), { cwd: directory, env, endEvent: 'close' });
+  return new Odradek(line.split(' '), { cwd: directory, env, endEvent: 'close' });
 }
 
 const portsIn = (text: string): number[] => [
   ...new Set([...text.matchAll(/127\.0\.0\.1:(\d+)/g)].map((it) => Number(it[1]))),
 ];
-const addressesOf = async (program: Program): Promise<string> =>
+const addressesOf = async (program: Odradek): Promise<string> =>
   (await program.printed(/^\{"bootstrapServers.*\n/m))[0];
-const portsOf = async (program: Program): Promise<number[]> => portsIn(await addressesOf(program));
+const portsOf = async (program: Odradek): Promise<number[]> => portsIn(await addressesOf(program));
 
 beforeAll(buildProgram);
 beforeEach(() => {

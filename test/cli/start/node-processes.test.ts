@@ -7,7 +7,7 @@ import { freePort } from '../../support/free-port.js';
 import { waitUntil } from '../../support/progress.ts';
 import { TcpClient } from '../../support/tcp-client.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
-import { buildProgram, killAll, Program } from '../program-process.ts';
+import { buildProgram, killAll, Odradek } from '../program-process.ts';
 
 const INTERNAL = ['__consumer_offsets', '__transaction_state'];
 const NODE_IDS = [1, 2, 3];
@@ -15,7 +15,7 @@ const TIMEOUT_MS = 300_000;
 
 let directory = '';
 let controllerPort = 0;
-type Node = { readonly program: Program; readonly port: number };
+type Node = { readonly program: Odradek; readonly port: number };
 const nodes: Map<number, Node> = new Map();
 beforeAll(buildProgram);
 beforeEach(async () => {
@@ -42,7 +42,7 @@ async function start(nodeId: number): Promise<void> {
     'odradek.cluster.id': 'growinggrowinggrowingg',
   };
   const overrides = Object.entries(configs).flatMap((entry) => ['--override', entry.join('=')]);
-  const program = new Program(['start', '--data-dir', join(directory, `${nodeId}`), ...overrides]);
+  const program = new Odradek(['start', '--data-dir', join(directory, `${nodeId}`), ...overrides]);
   const [address] = await program.serving();
   nodes.set(nodeId, { program, port: Number(address!.split(':').at(-1)) });
 }

@@ -9,7 +9,7 @@ import { startBroker } from '../../../src/index.ts';
 import { startTestBroker } from '../../../src/testing/index.ts';
 import { waitUntil } from '../../support/progress.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
-import { buildProgram, killAll, Program } from '../program-process.ts';
+import { buildProgram, killAll, Odradek } from '../program-process.ts';
 import { runCommand } from '../run-command.ts';
 
 const root = temporaryDirectory();
@@ -18,7 +18,7 @@ let adminUrl: string;
 
 beforeAll(async () => {
   buildProgram();
-  const broker = new Program(['start', '--memory', '--testing', '--port=0', '--admin-port=0']);
+  const broker = new Odradek(['start', '--memory', '--testing', '--port=0', '--admin-port=0']);
   const [address] = await broker.serving();
   await runCommand(['produce', 'orders', 'first', '-b', address!]);
   adminUrl = await waitUntil(() => /http:\/\/[\d.:]+/.exec(broker.output)?.[0], 'the admin URL');
@@ -113,7 +113,7 @@ it("Ctrl-C removes the files and the broker's snapshot", async () => {
     program.signal('SIGINT');
     return null;
   });
-  const program = new Program(['snapshot', directory, '--admin', proxy]);
+  const program = new Odradek(['snapshot', directory, '--admin', proxy]);
   expect(await program.ended).toBe(process.platform === 'win32' ? 1 : 'SIGINT');
   expect(readdirSync(directory)).toEqual([]);
   expect((await fetch(`${adminUrl}${route}`)).status).toBe(404);

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { Kafka, logLevel } from 'kafkajs';
 import { afterEach, beforeAll, expect, it } from 'vitest';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
-import { buildProgram, killAll, Program } from '../program-process.ts';
+import { buildProgram, killAll, Odradek } from '../program-process.ts';
 import { runCommand } from '../run-command.ts';
 
 const START = ['start', '--port', '0', '--memory'];
@@ -24,7 +24,7 @@ beforeAll(buildProgram);
 afterEach(killAll);
 
 /** Returns the info lines that the log had before the shutdown. */
-async function startupInfoOf(program: Program): Promise<string[]> {
+async function startupInfoOf(program: Odradek): Promise<string[]> {
   await program.serving();
   expect(await program.stop()).toBe(0);
   await expect.poll(() => program.output).toContain('shutting down on SIGTERM');
@@ -32,7 +32,7 @@ async function startupInfoOf(program: Program): Promise<string[]> {
 }
 
 it('a local broker logs its startup only if --log-level is set', async () => {
-  const programs = [new Program(START), new Program([...START, '--log-level', 'info'])];
+  const programs = [new Odradek(START), new Odradek([...START, '--log-level', 'info'])];
   const [quiet, verbose] = await Promise.all(programs.map(startupInfoOf));
   expect(quiet).toEqual([]);
   expect(verbose!.join()).toContain('Registered broker 1');
@@ -41,7 +41,7 @@ it('a local broker logs its startup only if --log-level is set', async () => {
 it.each([[[]], [['--testing']]])(
   'a cluster with %j takes --topic, --user and --tls, and prints its address first',
   async (more) => {
-    const program = new Program([
+    const program = new Odradek([
       ...START,
       '--brokers',
       '3',
@@ -82,7 +82,7 @@ it.each([[[]], [['--user', 'alice:secret']]])(
   'a cluster of processes with %j runs a schema registry, a REST proxy and Connect',
   async (more) => {
     const services = ['--schema-registry=0', '--rest=0', '--connect-port=0'];
-    const program = new Program([
+    const program = new Odradek([
       ...START,
       '--brokers',
       '3',
@@ -116,7 +116,7 @@ it.each([[[]], [['--user', 'alice:secret']]])(
 
 const PATIENT = { timeout: 60_000 };
 
-function membersOf({ child }: Program): number[] {
+function membersOf({ child }: Odradek): number[] {
   const pids = execFileSync('pgrep', ['-P', String(child.pid)], { encoding: 'utf8' });
   return pids.trim().split('\n').map(Number);
 }
@@ -124,7 +124,7 @@ function membersOf({ child }: Program): number[] {
 it('a cluster outlives a killed broker, starts it again on SIGUSR2, and fails with the last', async () => {
   const dataDir = temporaryDirectory();
   const options = ['--port', '0', '--brokers', '3', '--topic', 'orders', '-d', dataDir];
-  const program = new Program(['start', ...options]);
+  const program = new Odradek(['start', ...options]);
   const target = ['-b', (await program.serving()).join()];
   await runCommand(['produce', 'orders', 'before', ...target]);
   const second = Number(/^odradek: broker 2 has pid (\d+)$/m.exec(program.output)?.[1]);
@@ -145,7 +145,7 @@ it('a cluster outlives a killed broker, starts it again on SIGUSR2, and fails wi
 it('a broker keeps its admin port when SIGUSR2 starts it again', async () => {
   const dataDir = temporaryDirectory();
   const options = ['--port', '0', '--admin-port', '0', '--brokers', '3', '--json', '-d', dataDir];
-  const program = new Program(['start', ...options]);
+  const program = new Odradek(['start', ...options]);
   await expect.poll(() => program.output, PATIENT).toContain('"warnings"');
   const { adminUrl, brokers } = JSON.parse(/^\{"bootstrapServers.*/m.exec(program.output)![0]);
   process.kill(brokers[0].pid, 'SIGKILL');
@@ -157,7 +157,7 @@ it('a broker keeps its admin port when SIGUSR2 starts it again', async () => {
 });
 
 it('odradek testing brokers stops, kills and restarts a broker', async () => {
-  const program = new Program([...START, '--brokers', '3', '--testing']);
+  const program = new Odradek([...START, '--brokers', '3', '--testing']);
   await program.serving();
   const admin = /admin on (\S+)/.exec(program.output)![1]!;
   const brokers = async (...words: string[]): Promise<string> =>

@@ -11,7 +11,7 @@ import { accepts } from '../../support/accepts.js';
 import { Child } from '../../support/process/child.js';
 import { waitUntil } from '../../support/progress.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
-import { buildProgram, killAll, Program } from '../program-process.ts';
+import { buildProgram, killAll, Odradek } from '../program-process.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const project = temporaryDirectory('with spaces');
@@ -137,7 +137,7 @@ describe('a port in use', () => {
   }
 
   async function expectFailure(args: readonly string[]): Promise<void> {
-    const program = new Program(['start', ...args]);
+    const program = new Odradek(['start', ...args]);
     await once(program.child, 'close');
     expect(await program.ended).toBe(1);
     expect(program.output).toContain('the port is in use');

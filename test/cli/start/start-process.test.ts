@@ -6,7 +6,7 @@ import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { accepts } from '../../support/accepts.js';
 import { TcpClient } from '../../support/tcp-client.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
-import { buildProgram, killAll, Program } from '../program-process.ts';
+import { buildProgram, killAll, Odradek } from '../program-process.ts';
 
 let directory = '';
 beforeAll(buildProgram);
@@ -54,7 +54,7 @@ describe('a broker keeps running', () => {
     ['one broker', []],
     ['a cluster', ['--brokers', '3']],
   ])('a broker keeps running when its output pipes are closed: %s', async (_, more) => {
-    const program = new Program([...ONE, '--memory', ...more]);
+    const program = new Odradek([...ONE, '--memory', ...more]);
     const addresses = await program.serving();
     program.child.stdout!.destroy();
     program.child.stderr!.destroy();
@@ -65,7 +65,7 @@ describe('a broker keeps running', () => {
 
   // Windows terminates the processes of a closed console, so the broker shuts down there.
   it('a broker keeps running when its terminal closes', async () => {
-    const program = new Program([...ONE, '--memory']);
+    const program = new Odradek([...ONE, '--memory']);
     const addresses = await program.serving();
     program.child.kill('SIGHUP');
     await expectToServeOn(addresses);
@@ -76,7 +76,7 @@ describe('a broker keeps running', () => {
     'a broker keeps running when the disk of its log file is full',
     async () => {
       const full = openSync('/dev/full', 'w');
-      const program = new Program([...ONE, '--memory', '--log-level', 'debug'], {
+      const program = new Odradek([...ONE, '--memory', '--log-level', 'debug'], {
         stdio: ['ignore', 'pipe', full],
       });
       await expectToServeOn(await program.serving());
@@ -88,7 +88,7 @@ describe('a broker keeps running', () => {
 it.runIf(process.platform === 'linux')(
   'a command reports that its output disk is full',
   async () => {
-    const program = new Program(['random-uuid'], {
+    const program = new Odradek(['random-uuid'], {
       stdio: ['ignore', openSync('/dev/full', 'w'), 'pipe'],
     });
     expect(await program.ended).toBe(1);
@@ -102,7 +102,7 @@ describe('a --data-dir that --memory ignores', () => {
     ['a cluster', ['--brokers', '2']],
   ])('warns that --memory ignores --data-dir: %s', async (_, more) => {
     const unused = join(directory, 'unused');
-    const program = new Program([...ONE, '--memory', '--data-dir', unused, ...more]);
+    const program = new Odradek([...ONE, '--memory', '--data-dir', unused, ...more]);
     await program.serving();
     expect(await program.stop()).toBe(0);
     const warning = `--data-dir is ignored because --memory is set: ${unused}`;
@@ -115,13 +115,13 @@ describe('a --data-dir that --memory ignores', () => {
 describe('the directory of a running broker', () => {
   it('locks the data directory against a second broker, but a copy of it can be used', async () => {
     const [original, copy] = [join(directory, 'original'), join(directory, 'copy')];
-    const first = new Program([...ONE, '--data-dir', original]);
+    const first = new Odradek([...ONE, '--data-dir', original]);
     await first.serving();
-    const second = new Program([...ONE, '--data-dir', original]);
+    const second = new Odradek([...ONE, '--data-dir', original]);
     expect(await second.ended).toBe(1);
     expect(second.output).toContain(`${original} is in use by process ${first.child.pid}`);
     cpSync(original, copy, { recursive: true });
-    const third = new Program([...ONE, '--data-dir', copy]);
+    const third = new Odradek([...ONE, '--data-dir', copy]);
     await third.serving();
     expect(await Promise.all([first.stop(), third.stop()])).toEqual([0, 0]);
   });
@@ -130,7 +130,7 @@ describe('the directory of a running broker', () => {
 describe('a dynamic config that would lock out all clients', () => {
   it('rejects a dynamic config that would lock out all clients, which can still connect, also after kill -9', async () => {
     const args = [...ONE, '--data-dir', directory];
-    const before = new Program(args);
+    const before = new Odradek(args);
     const [address] = await before.serving();
     const client = await TcpClient.open(portOf(address!));
     for (const name of ['max.connections', 'max.connection.creation.rate']) {
@@ -140,7 +140,7 @@ describe('a dynamic config that would lock out all clients', () => {
       expect(responses).toMatchObject([{ errorCode: ErrorCode.INVALID_REQUEST }]);
     }
     await before.stop('SIGKILL');
-    const after = new Program(args);
+    const after = new Odradek(args);
     const [newAddress] = await after.serving();
     const another = await TcpClient.open(portOf(newAddress!));
     expect(await another.request('ApiVersions', 0, {})).toMatchObject({ errorCode: 0 });
@@ -151,7 +151,7 @@ describe('a dynamic config that would lock out all clients', () => {
 
 describe('a cluster whose parent was killed', () => {
   it('a cluster whose parent was killed shuts down, even if its directory is removed meanwhile', async () => {
-    const program = new Program([...ONE, '--brokers', '3', '--data-dir', directory]);
+    const program = new Odradek([...ONE, '--brokers', '3', '--data-dir', directory]);
     const addresses = await program.serving();
     await program.stop('SIGKILL');
     removeWhileUsed(directory);
@@ -168,7 +168,7 @@ it.each([
   await new Promise<void>((resolve) => silent.listen(0, '127.0.0.1', resolve));
   const { port } = silent.address() as AddressInfo;
   const asked = new Promise((resolve) => silent.once('connection', resolve));
-  const program = new Program(['consume', 'jobs', ...more, '-b', `127.0.0.1:${port}`]);
+  const program = new Odradek(['consume', 'jobs', ...more, '-b', `127.0.0.1:${port}`]);
   await Promise.race([asked, program.ended]);
   // Two signals that arrive together may be merged, so the signal is repeated.
   const telling = setInterval(() => program.signal('SIGINT'), 200);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { sendRequest } from '../../schema-registry/registry-client.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
-import { buildProgram, killAll, Program } from '../program-process.ts';
+import { buildProgram, killAll, Odradek } from '../program-process.ts';
 import { runCommand } from '../run-command.ts';
 
 let directory = '';
@@ -14,7 +14,7 @@ beforeEach(() => {
 });
 afterEach(killAll);
 
-async function registryOf(program: Program): Promise<{ readonly url: string }> {
+async function registryOf(program: Odradek): Promise<{ readonly url: string }> {
   await program.serving();
   const pattern = /^odradek: schema registry on (\S+)$/m;
   await expect.poll(() => program.output, { timeout: 60_000 }).toMatch(pattern);
@@ -23,7 +23,7 @@ async function registryOf(program: Program): Promise<{ readonly url: string }> {
 
 it('keeps its schemas with the data of the broker', async () => {
   const args = ['start', '--port', '0', '--schema-registry', '0', '--data-dir', directory];
-  const before = new Program(args);
+  const before = new Odradek(args);
   const schema = { schema: '"int"' };
   expect(
     await sendRequest(await registryOf(before), 'POST /subjects/a/versions', schema),
@@ -31,7 +31,7 @@ it('keeps its schemas with the data of the broker', async () => {
     body: { id: 1 },
   });
   expect(await before.stop()).toBe(0);
-  const after = new Program(args);
+  const after = new Odradek(args);
   expect(await sendRequest(await registryOf(after), 'GET /subjects')).toMatchObject({
     body: ['a'],
   });
@@ -46,7 +46,7 @@ it('works in a container that cannot reach the advertised address of its broker'
     KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://127.0.0.1:1',
     KAFKA_LOG_DIRS: directory.replaceAll('\\', '/'),
   };
-  const program = new Program(['start', '--container'], { env });
+  const program = new Odradek(['start', '--container'], { env });
   const registered = await sendRequest(await registryOf(program), 'POST /subjects/a/versions', {
     schema: '"int"',
   });
@@ -56,7 +56,7 @@ it('works in a container that cannot reach the advertised address of its broker'
 
 it("is found through a cluster's broker process, and trusted with that broker's CA", async () => {
   const words = 'start --brokers 2 --port 0 --schema-registry 0 --tls --data-dir'.split(' ');
-  const program = new Program([...words, directory]);
+  const program = new Odradek([...words, directory]);
   const servers = await program.serving();
   await registryOf(program);
   const ca = readdirSync(directory, { recursive: true, encoding: 'utf8' }).find((it) =>

@@ -11,7 +11,7 @@ import { startTestBroker } from '../../../src/testing/index.ts';
 import { accepts } from '../../support/accepts.js';
 import { Child } from '../../support/process/child.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
-import { buildProgram, killAll, Program } from '../program-process.ts';
+import { buildProgram, killAll, Odradek } from '../program-process.ts';
 import { runCommand } from '../run-command.ts';
 
 const ONE = ['start', '--port', '0', '--memory', '--testing'];
@@ -23,7 +23,7 @@ beforeAll(buildProgram);
 afterEach(killAll);
 
 it('serves the testing API on a port that it announces', async () => {
-  const program = new Program(ONE);
+  const program = new Odradek(ONE);
   await program.serving();
   const [, adminUrl] = /, admin on (\S+)$/m.exec(program.output) ?? [];
   const response = await fetch(`${adminUrl}/testing/faults`);
@@ -164,7 +164,7 @@ it.each([
   [['--from', 'missing'], '--from: missing is not a data directory'],
   [['--from', 'a', '--data-dir', 'b'], '--from cannot be combined with --data-dir'],
 ])('rejects %j', async (words, message) => {
-  const program = new Program(['start', '--port', '0', ...words]);
+  const program = new Odradek(['start', '--port', '0', ...words]);
   expect(await program.ended).toBe(1);
   expect(program.output).toContain(message);
 });

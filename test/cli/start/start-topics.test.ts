@@ -3,7 +3,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
-import { buildProgram, killAll, Program } from '../program-process.ts';
+import { buildProgram, killAll, Odradek } from '../program-process.ts';
 import { runCommand } from '../run-command.ts';
 
 const ORDERS = `"orders": {
@@ -18,12 +18,12 @@ beforeEach(() => {
 });
 afterEach(killAll);
 
-function start(topics: string, more: string[] = []): Program {
+function start(topics: string, more: string[] = []): Odradek {
   writeFileSync(join(cwd, 'topics.json'), `{ ${topics} }`);
-  return new Program(['start', '--port', '0', '--topics', 'topics.json', ...more], { cwd });
+  return new Odradek(['start', '--port', '0', '--topics', 'topics.json', ...more], { cwd });
 }
 
-async function valuesOf(program: Program, topic: string, more: string[] = []): Promise<string> {
+async function valuesOf(program: Odradek, topic: string, more: string[] = []): Promise<string> {
   const servers = (await program.serving()).join();
   const words = ['consume', topic, '--from-beginning', '--exit', '-b', servers, ...more];
   return (await runCommand(words)).stdout.toString();
@@ -56,7 +56,7 @@ it.each([[[]], [['--brokers', '2']]])(
     const warnings = [];
     for (const topic of ['pay:2', 'pay:5']) {
       const topics = [topic, 'same:3', 'any'].flatMap((it) => ['--topic', it]);
-      const program = new Program(['start', '--port', '0', ...topics, ...more], { cwd });
+      const program = new Odradek(['start', '--port', '0', ...topics, ...more], { cwd });
       await program.serving();
       await program.stop();
       warnings.push(program.output.match(/topic \w+ keeps.*not \d/g));

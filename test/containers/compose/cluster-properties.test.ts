@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeAll, expect, it } from 'vitest';
-import { buildProgram, killAll, Program } from '../../cli/program-process.ts';
+import { buildProgram, killAll, Odradek } from '../../cli/program-process.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 
 beforeAll(buildProgram);
@@ -19,7 +19,7 @@ it('a script that changes a cluster property is told the setting, and not to use
     const services = { kafka: broker, init };
     writeFileSync(join(cwd, 'compose.yaml'), JSON.stringify({ services }));
     const words = ['run', '--compose', ...options, '--', process.execPath, '-v'];
-    const program = new Program(words, { cwd });
+    const program = new Odradek(words, { cwd });
     const [code] = await once(program.child, 'close');
     return { code, output: program.output };
   };

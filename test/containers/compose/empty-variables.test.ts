@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeAll, expect, it } from 'vitest';
-import { buildProgram, killAll, Program } from '../../cli/program-process.ts';
+import { buildProgram, killAll, Odradek } from '../../cli/program-process.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 
 beforeAll(buildProgram);
@@ -32,7 +32,7 @@ it('a script with an empty variable in an address fails with the cause, and the 
   const environment = { SERVER: 'kafka', NUMBER: 9092 };
   const init = { image: kafka.image, environment, command: ['sh', '-c', script] };
   writeFileSync(join(cwd, 'compose.yaml'), JSON.stringify({ services: { kafka, init } }));
-  const program = new Program(['start', '--compose', '--memory'], { cwd });
+  const program = new Odradek(['start', '--compose', '--memory'], { cwd });
   await once(program.child, 'close');
   for (const text of [
     "write $$SERVER for the container's own variable",

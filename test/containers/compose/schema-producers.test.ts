@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { Kafka, logLevel } from 'kafkajs';
 import { afterEach, beforeAll, expect, it } from 'vitest';
 import { stringify } from 'yaml';
-import { buildProgram, killAll, Program } from '../../cli/program-process.ts';
+import { buildProgram, killAll, Odradek } from '../../cli/program-process.ts';
 import { freePorts } from '../../support/free-port.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 
@@ -38,11 +38,11 @@ const SERVERS = {
 beforeAll(buildProgram);
 afterEach(killAll);
 
-function startWith(script: string): Program {
+function startWith(script: string): Odradek {
   const cwd = temporaryDirectory('project');
   const seed = { image, command: ['bash', '-ec', script], depends_on: ['registry'] };
   writeFileSync(join(cwd, 'compose.yaml'), stringify({ services: { ...SERVERS, seed } }));
-  return new Program(['start', '--compose', '--memory'], { cwd });
+  return new Odradek(['start', '--compose', '--memory'], { cwd });
 }
 
 async function firstRecords(brokers: string[], count: number): Promise<unknown[]> {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { type Admin, ConfigResourceTypes, Kafka, type KafkaConfig, logLevel } from 'kafkajs';
 import { afterEach, beforeAll, expect, it } from 'vitest';
 import { stringify } from 'yaml';
-import { buildProgram, killAll, Program } from '../../cli/program-process.ts';
+import { buildProgram, killAll, Odradek } from '../../cli/program-process.ts';
 import { freePorts } from '../../support/free-port.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { untilSucceeds } from '../../support/until.js';
@@ -39,15 +39,15 @@ function script(...lines: string[]): object {
 /** Returns a function that starts the services on the same data each time. */
 function newProject() {
   const cwd = temporaryDirectory('project');
-  const start = (services: object, ...options: string[]): Program => {
+  const start = (services: object, ...options: string[]): Odradek => {
     writeFileSync(join(cwd, 'compose.yaml'), stringify({ services: { zookeeper, ...services } }));
-    return new Program(['start', '--compose', '--data-dir', 'data', ...options], { cwd });
+    return new Odradek(['start', '--compose', '--data-dir', 'data', ...options], { cwd });
   };
   return { start, dataDir: join(cwd, 'data') };
 }
 
 /** Runs `work` when the stack is ready, stops the stack, and returns what it has said about topics. */
-async function session(program: Program, work: () => Promise<unknown>): Promise<string[]> {
+async function session(program: Odradek, work: () => Promise<unknown>): Promise<string[]> {
   await program.serving();
   await work();
   expect(await program.stop()).toBe(0);

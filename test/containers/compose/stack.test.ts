@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { Kafka, logLevel } from 'kafkajs';
 import { afterEach, beforeAll, expect, it, onTestFailed } from 'vitest';
 import { stringify } from 'yaml';
-import { buildProgram, killAll, Program } from '../../cli/program-process.ts';
+import { buildProgram, killAll, Odradek } from '../../cli/program-process.ts';
 import { accepts } from '../../support/accepts.js';
 import { freePorts } from '../../support/free-port.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
@@ -50,16 +50,16 @@ function project(services: object, files: Record<string, string> = {}): string {
   return directory;
 }
 
-function odradek(cwd: string, ...args: string[]): Program {
-  return new Program(args, { cwd, env: { ...process.env, KAFKA_HOST_PORT: String(port) } });
+function odradek(cwd: string, ...args: string[]): Odradek {
+  return new Odradek(args, { cwd, env: { ...process.env, KAFKA_HOST_PORT: String(port) } });
 }
 
-async function resultOf(program: Program) {
+async function resultOf(program: Odradek) {
   const [code] = await once(program.child, 'close');
   return { code, output: program.output };
 }
 
-async function endOffsets(program: Program, topic: string): Promise<string[]> {
+async function endOffsets(program: Odradek, topic: string): Promise<string[]> {
   const admin = new Kafka({ brokers: await program.serving(), logLevel: logLevel.NOTHING }).admin();
   // Unlike the request for offsets, this one is not retried until the topic appears.
   expect(await admin.listTopics()).toContain(topic);

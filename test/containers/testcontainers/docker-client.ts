@@ -3,7 +3,7 @@ import { type IncomingMessage, request } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { Kafka, logLevel } from 'kafkajs';
 import { Header } from 'tar';
-import { Program } from '../../cli/program-process.ts';
+import { Odradek } from '../../cli/program-process.ts';
 import { until } from '../../support/until.js';
 
 export const IMAGE = 'confluentinc/cp-kafka:7.5.0';
@@ -18,11 +18,11 @@ export function tarOf(path: string, content: string | Buffer): Buffer {
 }
 
 export class DockerRun {
-  readonly program: Program;
+  readonly program: Odradek;
   readonly variables: Record<string, string>;
   readonly socketPath: string;
 
-  private constructor(program: Program) {
+  private constructor(program: Odradek) {
     this.program = program;
     const lines = [...program.output.matchAll(/^(\w+)=(.*)/gm)];
     this.variables = Object.fromEntries(lines.map(([, name, value]) => [name, value]));
@@ -46,7 +46,7 @@ export class DockerRun {
       '-c',
       'env; echo ready; exit $(cat)',
     ];
-    const program = new Program(args, { env, stdio: 'pipe' });
+    const program = new Odradek(args, { env, stdio: 'pipe' });
     await until('the command', 60_000, () => {
       if (program.child.exitCode !== null) throw new Error(program.output);
       return program.output.includes('\nready');

@@ -7,7 +7,7 @@ import { Stack } from '../../../src/containers/stack/stack.ts';
 import { REGISTRY_CLIENT_ID } from '../../../src/protocol/client-kind.ts';
 import type { Fault } from '../../../src/testing/faults/types.ts';
 import { BrokerHost, type HostedLaunch } from '../../../src/testing/host/broker-host.ts';
-import { buildProgram, killAll, Program } from '../../cli/program-process.ts';
+import { buildProgram, killAll, Odradek } from '../../cli/program-process.ts';
 import { waitUntil } from '../../support/progress.ts';
 
 const SERVERS = 'SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS';
@@ -53,7 +53,7 @@ function asCommand(...args: string[]): Start {
       [SERVERS]: announcement.brokers[0]!.bootstrapServers,
       SCHEMA_REGISTRY_LISTENERS: 'http://127.0.0.1:0',
     };
-    const program = new Program(args, { env: { ...process.env, ...own, ...variables } });
+    const program = new Odradek(args, { env: { ...process.env, ...own, ...variables } });
     const isServing = (): boolean => program.output.includes('schema registry on http');
     await waitUntil(() => isServing() || program.child.exitCode !== null, 'the registry');
     if (isServing()) expect(program.output).toContain('waiting for the brokers');

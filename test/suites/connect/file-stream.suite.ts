@@ -11,7 +11,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, it, onTestFinished } from 'vitest';
 import { startTestBroker } from '../../../src/testing/index.ts';
-import { killAll, Program } from '../../cli/program-process.ts';
+import { killAll, Odradek } from '../../cli/program-process.ts';
 import { freePort } from '../../support/free-port.js';
 
 const POLL = { timeout: 180_000, interval: 20 };
@@ -54,7 +54,7 @@ it.each(['enabled', 'disabled'])(
       const added = Array.from({ length: LINES_PER_ROUND }, (_, at) => `line ${round}-${at} ü`);
       lines.push(...added);
       appendFileSync(join(cwd, 'in'), `${added.join('\n')}\n`);
-      const program = new Program(['connect-distributed', 'worker.properties', 'connectors.json'], {
+      const program = new Odradek(['connect-distributed', 'worker.properties', 'connectors.json'], {
         cwd,
       });
       // The worker is killed when the first of the new lines has arrived, and the others are on their way.

@@ -8,7 +8,7 @@ import { connectorHostOf } from '../../../src/connect/data/hosted-plugin.ts';
 import { JavaPlugins } from '../../../src/connect/java/java-plugins.ts';
 import { readConfig } from '../../../src/console/connect/connector-configs.ts';
 import { ensureCompilerJar } from '../../../src/platform/java/connect-jars.ts';
-import { Program } from '../../cli/program-process.ts';
+import { Odradek } from '../../cli/program-process.ts';
 import type { Json } from '../../connect/worker/herder/test-worker.ts';
 import { buildPlugins, type Fixture, startFixture } from './java-host/fixture.ts';
 import { cacheDirectory } from './servers/install.js';
@@ -220,7 +220,7 @@ function preference() {
       join(cwd, 'a.properties'),
       'name=a\nconnector.class=ProbeSource\ndir=x\ncout=1\nundeclared=1',
     );
-    const program = new Program(['connect', 'check', '--worker', 'w.properties', 'a.properties'], {
+    const program = new Odradek(['connect', 'check', '--worker', 'w.properties', 'a.properties'], {
       cwd,
     });
     await program.ended;

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { DuckDBInstance } from '@duckdb/node-api';
 import { expect, it, onTestFailed, onTestFinished, vi } from 'vitest';
 import { startTestBroker } from '../../../src/testing/index.ts';
-import { Program } from '../../cli/program-process.ts';
+import { Odradek } from '../../cli/program-process.ts';
 import { type Json, restClient } from '../../connect/worker/herder/test-worker.ts';
 import { CACHE, installPlugin, QUICK_JVM } from './java-plugins/install.ts';
 
@@ -22,7 +22,7 @@ function newDirectory(): string {
 /** The command's temporary files go to `cwd` too. */
 function run(args: string[], cwd: string) {
   const env = { ...process.env, ...CACHE, JAVA_TOOL_OPTIONS: QUICK_JVM.join(' '), TMPDIR: cwd };
-  const program = new Program(args, { cwd, env });
+  const program = new Odradek(args, { cwd, env });
   const stop = () => {
     program.signal('SIGTERM');
     return program.ended;

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { listPlugins, readConfig } from '../../../src/console/connect/connector-configs.ts';
 import { ensureHostJars } from '../../../src/platform/java/connect-jars.ts';
 import { startTestBroker } from '../../../src/testing/index.ts';
-import { Program } from '../../cli/program-process.ts';
+import { Odradek } from '../../cli/program-process.ts';
 import type { Json } from '../../connect/worker/herder/test-worker.ts';
 import { type Cluster, recordsOf, startCluster } from './java-plugins/cluster.ts';
 import { CACHE, installPlugin, QUICK_JVM } from './java-plugins/install.ts';
@@ -73,7 +73,7 @@ async function startLogging(connectors: Record<string, object>, timeoutMs: numbe
     CONNECT_ODRADEK_JAVA_TIMEOUT_MS: String(timeoutMs),
   };
   const args = ['connect', '--port', '0', '--plugin', pluginPath, 'connectors.json'];
-  const program = new Program(args, { cwd, env });
+  const program = new Odradek(args, { cwd, env });
   onTestFinished(async () => {
     program.signal('SIGTERM');
     await program.ended;

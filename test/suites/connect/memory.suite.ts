@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Admin, CompressionTypes, Kafka, logLevel, type Message } from 'kafkajs';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { IN_512_MEGABYTES, Program } from '../../cli/program-process.ts';
+import { IN_512_MEGABYTES, Odradek } from '../../cli/program-process.ts';
 import { type RestClient, restClient } from '../../connect/worker/herder/test-worker.ts';
 import { until } from '../../support/until.js';
 import { connectorConfig } from './debezium/capture.ts';
@@ -25,7 +25,7 @@ const RESET_PEAK = '5';
 const CRASH = /service failed/;
 
 let directory: string;
-let program: Program;
+let program: Odradek;
 let kafka: Kafka;
 let admin: Admin;
 let api: RestClient;
@@ -38,7 +38,7 @@ beforeEach(async () => {
   );
   const line =
     'start -d data -p 0 --with-parent --connect-port 0 --connect-worker worker.properties';
-  program = new Program(line.split(' '), { cwd: directory, env: IN_512_MEGABYTES });
+  program = new Odradek(line.split(' '), { cwd: directory, env: IN_512_MEGABYTES });
   kafka = new Kafka({ brokers: await program.serving(), logLevel: logLevel.NOTHING });
   const announced = /Connect on http:\/\/(\S+)/;
   await until('Connect', TIMEOUT_MS, () => announced.test(program.output));

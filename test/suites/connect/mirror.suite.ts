@@ -10,7 +10,7 @@ import { Consumer } from '../../../src/client/consumer/consumer.ts';
 import { Producer } from '../../../src/client/producer/producer.ts';
 import { createMissingTopic } from '../../../src/client/topic-setup.ts';
 import { startTestBroker } from '../../../src/testing/index.ts';
-import { killAll, Program } from '../../cli/program-process.ts';
+import { killAll, Odradek } from '../../cli/program-process.ts';
 import { POLL_OPTIONS } from '../../connect/worker/herder/test-worker.ts';
 import { kafkaJars } from '../../support/kafka/java.js';
 import { CONNECT_KAFKA } from '../../support/kafka-releases.js';
@@ -103,8 +103,8 @@ function mirrorProperties(clusters: readonly Cluster[]): Record<string, string |
   };
 }
 
-async function startMirror(file: string): Promise<Program> {
-  const mirror = new Program(['mirror', file]);
+async function startMirror(file: string): Promise<Odradek> {
+  const mirror = new Odradek(['mirror', file]);
   onTestFailed(() => console.log(mirror.output));
   const hasStarted = () => mirror.output.includes('MirrorMaker kafka->odradek');
   await expect.poll(() => hasStarted() || mirror.child.exitCode !== null, POLL).toBe(true);
@@ -133,7 +133,7 @@ it('copies every record through kills, and a group resumes at the translated off
     await expect.poll(() => valuesOf(source, 'orders'), POLL).toEqual([]);
   }
 
-  let mirror: Program | undefined;
+  let mirror: Odradek | undefined;
   for (let round = 0; round < ROUNDS; round++) {
     for (const [source] of flows) await produce(source, round);
     await mirror?.stop('SIGKILL');
@@ -222,7 +222,7 @@ it('--verify finds one changed, missing or duplicated record among a million, in
     const options = `--max-semi-space-size=16 --require ${JSON.stringify(probe)}`;
     const env = { ...process.env, NODE_OPTIONS: options };
     const startMs = performance.now();
-    const program = new Program(['mirror', 'events', ...words, ...servers], { env });
+    const program = new Odradek(['mirror', 'events', ...words, ...servers], { env });
     const [status] = await once(program.child, 'close');
     const peakMb = Math.round(Number(readFileSync(peakFile, 'utf8')) / 1024);
     console.log(

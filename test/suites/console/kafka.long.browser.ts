@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Broker, startBroker } from '../../../src/index.ts';
-import { Program } from '../../cli/program-process.ts';
+import { Odradek } from '../../cli/program-process.ts';
 import { runCommand } from '../../cli/run-command.ts';
 import {
   type Running,
@@ -23,7 +23,7 @@ let kafka: Awaited<ReturnType<typeof startKafka>>;
 let worker: Awaited<ReturnType<typeof startJavaWorker>>;
 /** The registry stores its schemas in a cluster of its own, so the console can read them only over HTTP. */
 let registry: Broker;
-let program: Program;
+let program: Odradek;
 let consumers: Running[];
 let url: string;
 const ui = new ConsolePage(() => url);
@@ -74,7 +74,7 @@ beforeAll(async () => {
     '--schema-registry-url',
     registry.schemaRegistryUrl!,
   ];
-  program = new Program(['console', '-b', bootstrapServers, '--login', '--port', '0', ...services]);
+  program = new Odradek(['console', '-b', bootstrapServers, '--login', '--port', '0', ...services]);
   url = await until(
     () => program.output,
     120_000,

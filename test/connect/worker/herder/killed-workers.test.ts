@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { startTestBroker } from '../../../../src/testing/index.ts';
-import { buildProgram, killAll, Program } from '../../../cli/program-process.ts';
+import { buildProgram, killAll, Odradek } from '../../../cli/program-process.ts';
 import { temporaryDirectory } from '../../../support/temporary-directory.js';
 import { type Json, POLL_OPTIONS, type RestClient, restClient } from './test-worker.ts';
 
@@ -43,7 +43,7 @@ export default [{
 }];
 `;
 
-type Worker = RestClient & { readonly program: Program; workerPid(): number };
+type Worker = RestClient & { readonly program: Odradek; workerPid(): number };
 
 beforeAll(buildProgram);
 
@@ -128,7 +128,7 @@ function workerStarter(directory: string, bootstrapServers: string): () => Promi
     ),
   );
   return async () => {
-    const program = new Program([
+    const program = new Odradek([
       'connect',
       '--worker',
       properties,

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'vitest';
-import { killAll, Program } from '../../../cli/program-process.ts';
+import { killAll, Odradek } from '../../../cli/program-process.ts';
 import { freePort } from '../../../support/free-port.js';
 import { until } from '../../../support/until.js';
 import type { DatabaseServer } from '../servers/database-server.ts';
@@ -28,8 +28,8 @@ export class Example {
   bootstrapServers = '';
   private registryUrl = '';
   private readonly cwd = mkdtempSync(join(tmpdir(), 'odradek-pipeline-'));
-  private readonly workerByPort = new Map<number, Program>();
-  private readonly programs: Program[] = [];
+  private readonly workerByPort = new Map<number, Odradek>();
+  private readonly programs: Odradek[] = [];
   private streams: ChildProcess | undefined;
   private streamsOutput = '';
 
@@ -125,9 +125,9 @@ export class Example {
     return new Map(Object.entries(body).map(([name, { status }]) => [name, status]));
   }
 
-  private launch(...args: string[]): Program {
+  private launch(...args: string[]): Odradek {
     const env = { ...process.env, ODRADEK_BOOTSTRAP_SERVERS: this.bootstrapServers || undefined };
-    const program = new Program(args, { cwd: this.cwd, env });
+    const program = new Odradek(args, { cwd: this.cwd, env });
     this.programs.push(program);
     return program;
   }
