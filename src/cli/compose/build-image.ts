@@ -36,7 +36,11 @@ export async function buildImage(
   try {
     await writeBuildContext(context, platform, process.env, new Progress(false));
     const build = [
-      ...['docker', 'build', '--network=none', `--platform=${platform.name}`, `--tag=${image}`],
+      'docker',
+      'build',
+      '--network=none',
+      `--platform=${platform.name}`,
+      `--tag=${image}`,
       ...((await buildsWithBuildx()) ? ['--load'] : []),
       context,
     ];

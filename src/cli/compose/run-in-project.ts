@@ -32,8 +32,8 @@ import {
 import type { ServicePlan } from '../../containers/docker/project-plan.ts';
 import { withUsedProfiles } from '../../containers/docker/used-profiles.ts';
 import { pruneGeneratedFiles, writeGeneratedFile } from '../../containers/docker/work-directory.ts';
-import { parseShortWaits, SHORT_WAITS_VARIABLE } from '../../start/short-waits.ts';
 import type { ExitStatus } from '../../platform/process/foreground-command.ts';
+import { parseShortWaits, SHORT_WAITS_VARIABLE } from '../../start/short-waits.ts';
 import { printNote } from '../output.ts';
 import { composeWords, orOffline } from './invocation.ts';
 import { planContainers } from './plan-containers.ts';
@@ -49,9 +49,7 @@ export async function runInProject(
 ): Promise<ExitStatus> {
   const { command, options, commandOptions } = typed;
   const given = options.get('image')?.at(-1) || read.variable('ODRADEK_IMAGE') || undefined;
-  const shortWaits = options.has('short-waits')
-    ? hasFlag(options, 'short-waits')
-    : parseShortWaits(read.variable(SHORT_WAITS_VARIABLE));
+  const shortWaits = shortWaitsOf(typed, read);
   const image = given ?? localImageName();
   const [compose, platform, isPresent, containers] = await inOrder([
     findCompose(),
@@ -89,7 +87,11 @@ export async function runInProject(
   const isDown = command === 'down';
   const spared = isDown ? plans.filter((it) => survivesVolumes(project, it)) : [];
   const text = overrideFileText(plans, {
-    ...{ image, isPulled, isDown, shortWaits, projectDirectory },
+    image,
+    isPulled,
+    isDown,
+    shortWaits,
+    projectDirectory,
     platform: platform?.name,
     pullPolicy: args.pullPolicy,
     sparedServices: spared.map(({ name }) => name),
@@ -104,12 +106,17 @@ export async function runInProject(
       : 0;
   for (const it of isDryRun || validity !== 0 ? [] : removed) await removeContainer(it);
   const status = validity === 0 ? await runSteps(invocation, words, steps) : validity;
-  if (status === 0 && deletesVolumes(args))
-    await reportSpared(
-      project,
-      affectedServices(args, project, plans).filter((it) => spared.includes(it)),
-    );
+  if (status !== 0 || !deletesVolumes(args)) return status;
+  const survivors = affectedServices(args, project, plans).filter((it) => spared.includes(it));
+  await reportSpared(project, survivors);
   return status;
+}
+
+/** The option takes precedence over the variable. */
+function shortWaitsOf({ options }: ComposeArguments, project: ComposeProject): boolean | undefined {
+  return options.has('short-waits')
+    ? hasFlag(options, 'short-waits')
+    : parseShortWaits(project.variable(SHORT_WAITS_VARIABLE));
 }
 
 async function reportSpared(

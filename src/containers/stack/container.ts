@@ -2,13 +2,13 @@
 
 import { EventEmitter, once, setMaxListeners } from 'node:events';
 import { messageOf } from '../../base/error-message.ts';
+import { RefusalError } from '../../interpreter/errors.ts';
 import type { Step } from '../../interpreter/machine.ts';
 import type { Output } from '../../interpreter/process.ts';
 import { SerialQueue } from '../../platform/serial-queue.ts';
 import { sleep, waitAtMost } from '../../platform/timers.ts';
 import type { HostAndPort } from '../../protocol/config/endpoints.ts';
 import { RejectedSettingError } from '../errors.ts';
-import { RefusalError } from '../../interpreter/errors.ts';
 import type { Warn } from '../image/container-files.ts';
 import { containerRole } from '../image/container-role.ts';
 import { foreignVariableWarnings } from '../image/entry/foreign-variables.ts';
@@ -180,7 +180,9 @@ export class Container extends ContainerMachine implements Startup {
 
   newProcess({ variables, directory }: ProcessSpec, out: Output, err: Output): Process {
     return {
-      ...{ out, err, input: () => Buffer.alloc(0) },
+      out,
+      err,
+      input: () => Buffer.alloc(0),
       machine: this,
       startup: null,
       signal: this.life.signal,
@@ -304,14 +306,12 @@ export class Container extends ContainerMachine implements Startup {
   private newContext(signal: AbortSignal): ServerContext {
     const { network, confinement, hooks } = this;
     return {
-      ...{
-        network,
-        confinement,
-        signal,
-        container: this,
-        settings: this.stack.settings,
-        warn: hooks.warn,
-      },
+      network,
+      confinement,
+      signal,
+      container: this,
+      settings: this.stack.settings,
+      warn: hooks.warn,
       label: this.description.label,
       onLog: (line) => {
         this.log.write(2, `${line}\n`);

@@ -20,10 +20,11 @@ import type { Engine } from '../core/stores/engine.ts';
 import { CacheLimit } from './cache-limit.ts';
 import { ChangelogReader } from './changelog-reader.ts';
 import { ClassicMembership } from './classic-membership.ts';
+import { DistinctWarnings } from './distinct-warnings.ts';
 import { Health, type Phase } from './health/health.ts';
 import type { FetchProgress } from './health/outage-detector.ts';
 import { InputReader } from './input-reader.ts';
-import type { Membership } from './membership.ts';
+import type { Membership, MembershipEvents } from './membership.ts';
 import { Committer, isRecoverable, transactionalIdOf } from './output/committer.ts';
 import { TopicLimits } from './output/topic-limits.ts';
 import type { Settings } from './settings.ts';
@@ -32,7 +33,6 @@ import { StreamsMembership } from './streams-membership.ts';
 import { type RunningTask, TaskSet } from './task-set.ts';
 import { TopicMonitor } from './topic-monitor.ts';
 import { updateLayout } from './topics.ts';
-import { DistinctWarnings } from './distinct-warnings.ts';
 
 export type Counters = Record<
   'processed' | 'produced' | 'commits' | 'commitMs' | 'latencyMs' | 'rebalances' | 'recoveries',
@@ -66,7 +66,12 @@ export class Instance {
   readonly monitor: TopicMonitor;
   readonly changelogs: ChangelogReader;
   readonly counters: Counters = {
-    ...{ processed: 0, produced: 0, commits: 0, commitMs: 0, rebalances: 0, recoveries: 0 },
+    processed: 0,
+    produced: 0,
+    commits: 0,
+    commitMs: 0,
+    rebalances: 0,
+    recoveries: 0,
     latencyMs: 0,
     droppedByReason: new Map(),
   };
@@ -147,18 +152,22 @@ export class Instance {
       limits.noteInputTime(batch.maxTimestamp);
     };
     this.tasks = new TaskSet({
-      ...{ topology, layout, settings, admin, client, engine, inputs, changelogs, events },
+      topology,
+      layout,
+      settings,
+      admin,
+      client,
+      engine,
+      inputs,
+      changelogs,
+      events,
       check: limits.check,
       drain: (running) => this.committer!.drain(running),
     });
-    const groupEvents = {
+    this.membership = newMembership(this.clients.group, topology, layout, settings, {
       localTasks: () => this.tasks.localTasks(),
       onLost: () => this.tasks.rollBack(true),
-    };
-    this.membership =
-      settings.groupProtocol === 'streams'
-        ? new StreamsMembership(this.clients.group, topology, layout, settings, groupEvents)
-        : new ClassicMembership(this.clients.group, groupId, layout, settings, groupEvents);
+    });
     const ids = { groupId, transactionalId: transactionalIdOf(groupId, settings) };
     const { partitionCounts } = layout;
     this.updateLayout = () => updateLayout(client, admin, topology, settings, layout);
@@ -493,6 +502,18 @@ export class Instance {
       await Promise.allSettled(Object.values(this.clients).map((client) => client.close()));
     }
   }
+}
+
+function newMembership(
+  client: Client,
+  topology: Topology,
+  layout: Layout,
+  settings: Settings,
+  events: MembershipEvents,
+): Membership {
+  return settings.groupProtocol === 'streams'
+    ? new StreamsMembership(client, topology, layout, settings, events)
+    : new ClassicMembership(client, topology.applicationId, layout, settings, events);
 }
 
 function cachedBytes(running: readonly RunningTask[]): number {

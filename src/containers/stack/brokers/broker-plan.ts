@@ -2,13 +2,13 @@
 
 import { parseProperties } from '../../../base/text/properties.ts';
 import { UserError } from '../../../base/user-error.ts';
+import { RefusalError } from '../../../interpreter/errors.ts';
 import { propertiesFromEnvironment } from '../../../platform/config/environment.ts';
 import type { HostAndPort } from '../../../protocol/config/endpoints.ts';
 import { SHORT_WAITS_CONFIG, STRICT_CONFIG } from '../../../protocol/config/strict-mode.ts';
 import { KAFKA_VERSION_CONFIG } from '../../../protocol/kafka-release.ts';
 import { jaasProperties } from '../../../start/jaas-file.ts';
 import { parseShortWaits, SHORT_WAITS_VARIABLE } from '../../../start/short-waits.ts';
-import { RefusalError } from '../../../interpreter/errors.ts';
 import { entriesOf, listenerNameOf, protocolsOf } from '../../image/container-listeners.ts';
 import { type ImageBroker, kafkaBroker, redpandaBroker } from '../../image/image-broker.ts';
 import { servedRelease } from '../../image/images.ts';
@@ -112,7 +112,13 @@ export function planBroker(call: ServerCall, context: ServerContext): BrokerPlan
   if (settings.kafkaVersion !== undefined)
     properties.set(KAFKA_VERSION_CONFIG, settings.kafkaVersion);
   return {
-    ...{ ...broker, given, properties, zookeeper, listeners, controllerPorts, isRedpanda },
+    ...broker,
+    given,
+    properties,
+    zookeeper,
+    listeners,
+    controllerPorts,
+    isRedpanda,
     adminPort: isRedpanda ? parseServers(given.get('odradek.admin.listener'))[0]!.port : undefined,
     isSecured:
       uses('SSL') ||
