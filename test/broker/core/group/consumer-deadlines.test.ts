@@ -54,12 +54,12 @@ class Bench {
     });
   }
 
-  joinClassic(metadata: Uint8Array = subscription(['a'])): JoinGroupResponse {
+  joinClassic(metadata: Buffer = subscription(['a'])): JoinGroupResponse {
     this.sendJoin(metadata);
     return this.answer() as JoinGroupResponse;
   }
 
-  sendJoin(metadata: Uint8Array): void {
+  sendJoin(metadata: Buffer): void {
     this.harness.run({
       kind: 'join',
       principal: 'User:ANONYMOUS',
