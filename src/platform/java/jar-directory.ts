@@ -58,6 +58,8 @@ export async function installJars(
     const staging = await newDirectory(join(dirname(path), '.partial-'));
     await copyWithManifest(jars, join(staging, 'new'), dependencies);
     if (isCurrent()) return;
+    // A download can take minutes.
+    await refuseForeignFiles(path);
     if (existsSync(path)) renameSync(path, join(staging, 'old'));
     renameSync(join(staging, 'new'), path);
   } catch (error) {
@@ -72,7 +74,7 @@ export async function installJars(
 
 /** A replacement must not delete a file that the user has added. Hidden files, such as `.DS_Store`, do not count. */
 async function refuseForeignFiles(path: string): Promise<void> {
-  const names = await readdir(path).catch(() => []);
+  const names = existsSync(path) ? await readdir(path) : [];
   const own = [MANIFEST, ...Object.keys(readManifest(path)?.sizes ?? {})];
   const foreign = names.find((name) => !name.startsWith('.') && !own.includes(name));
   if (foreign === undefined) return;
