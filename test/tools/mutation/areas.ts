@@ -1,7 +1,8 @@
 /** The code that is mutated, and the tests that judge it. */
 import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, sep } from 'node:path';
 import { root } from '../../support/run.js';
+import { DELETING_AREAS } from './deleting-areas.ts';
 
 export type Area = {
   readonly name: string;
@@ -9,6 +10,8 @@ export type Area = {
   readonly folder?: string;
   /** Matches paths below that folder. */
   readonly sources: RegExp;
+  /** Further files below that folder, each with the names of its only functions and methods that belong to the area. */
+  readonly functions?: Readonly<Record<string, string>>;
   /** Matches the area's test files. For the broker they only run first, and its other tests follow. */
   readonly tests: RegExp;
 };
@@ -80,7 +83,7 @@ export const AREAS: readonly Area[] = [
     tests: /^test\/(http|rest|services)\//,
   },
   { name: 'audit', folder: 'testing/audit', sources: /./, tests: /^test\/testing\/audit\// },
-  // A child process runs the normal build, so the next areas omit the code and the tests that need one.
+  // The next areas omit the code and the tests that need a child process, which makes each mutant slow.
   {
     name: 'containers',
     folder: '.',
@@ -116,6 +119,7 @@ export const AREAS: readonly Area[] = [
     sources: /^(verdict|run\/search)\//,
     tests: /^test\/testing\/(verdict|run|audit)\//,
   },
+  ...DELETING_AREAS,
 ];
 
 function oneOf(...patterns: RegExp[]): RegExp {
@@ -125,12 +129,13 @@ function oneOf(...patterns: RegExp[]): RegExp {
 function filesBelow(folder: string): string[] {
   return readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
     .filter((path) => /\.[jt]s$/.test(path))
+    .map((path) => path.replaceAll(sep, '/'))
     .sort();
 }
 
-export function sourcesOf({ folder = 'broker', sources }: Area): string[] {
+export function sourcesOf({ folder = 'broker', sources, functions = {} }: Area): string[] {
   return filesBelow(join('src', folder))
-    .filter((path) => sources.test(path))
+    .filter((path) => sources.test(path) || path in functions)
     .map((path) => join('src', folder, path));
 }
 

@@ -1,5 +1,6 @@
-/** Compiles the sources with their mutants into a temporary package, from which worker threads can load them too. */
-import { copyFileSync, realpathSync, symlinkSync } from 'node:fs';
+/** Compiles the sources with their mutants into a temporary `dist`, with the bundle that child processes and threads run. */
+import { execFileSync } from 'node:child_process';
+import { cpSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { compileSources } from '../../../config/build/compile.js';
 import { root, temporaryDirectory } from '../../support/run.js';
@@ -18,12 +19,13 @@ export function buildInstrumented(
   observed: readonly Mutant[] = [],
 ): InstrumentedBuild {
   const texts = instrument([...judged, ...observed]);
-  const header = `import { switches as $mutants } from "${new URL('switches.js', import.meta.url)}";`;
-  const copy = realpathSync(temporaryDirectory('mutants'));
-  copyFileSync(join(root, 'package.json'), join(copy, 'package.json'));
-  for (const name of ['bin', 'config', 'docker', 'node_modules', 'src'])
-    symlinkSync(join(root, name), join(copy, name));
+  const header = `import { switches as $mutants } from ${JSON.stringify(join(import.meta.dirname, 'switches.js'))};`;
+  const copy = temporaryDirectory('mutants');
+  // The bundler's scripts work in the package in which they really are, so a link would not do.
+  for (const name of ['package.json', 'tsconfig.json', 'config'])
+    cpSync(join(root, name), join(copy, name), { recursive: true });
+  for (const name of ['node_modules', 'src']) symlinkSync(join(root, name), join(copy, name));
   compileSources(copy, (name) => texts[`src/${name}`] && header + texts[`src/${name}`]);
-  symlinkSync(join(root, 'dist/bundle'), join(copy, 'dist/bundle'));
+  execFileSync(process.execPath, ['config/build/bundle.js'], { cwd: copy });
   return { directory: join(copy, 'dist'), sources: Object.keys(texts), judgedCount: judged.length };
 }

@@ -15,7 +15,7 @@
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { root } from '../../support/run.js';
+import { installDebianPackages, root } from '../../support/run.js';
 import { AREAS, testFiles } from './areas.ts';
 import { buildInstrumented } from './instrumented-build.ts';
 import { drawMutants, type Mutant, mutantsOf, relocate } from './mutants.ts';
@@ -179,6 +179,7 @@ const areas = AREAS.filter(({ name }) => new RegExp(options.area).test(name));
 if (areas.length === 0) throw new Error(`no area matches --area ${options.area}`);
 const scopes = scopesOf(areas, new RegExp(options.files), options.since);
 await installTools();
+await installDebianPackages('bubblewrap');
 const mutants = options.again === undefined ? await drawSample() : survivorsIn(options.again);
 const observed = options.gaps === undefined ? [] : await everyMutant();
 const sampledAreas = AREAS.filter(({ name }) => mutants.some(({ area }) => area === name));

@@ -1,12 +1,13 @@
-/** Starts worker.ts, gives it jobs, and ends it when a job hangs. */
-import { type ChildProcess, fork } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
-import { root } from '../../support/run.js';
+/** Starts worker.ts in a sandbox, gives it jobs, and ends it when a job hangs. */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { join } from 'node:path';
 import type { InstrumentedBuild } from './instrumented-build.ts';
+import { cpuMsOf, isIdle } from './process-tree.ts';
+import { sandboxOptions } from './sandbox.ts';
 import type { Job, Outcome } from './worker.ts';
 
 /**
- * A job hangs if it exceeds either limit. A process is idle while none of its threads runs or waits for a CPU, so a busy
+ * A job hangs if it exceeds either limit. The sandbox is idle while none of its threads runs or waits for a CPU, so a busy
  * machine does not turn a slow test into a hang.
  */
 export type Limits = { readonly cpuMs: number; readonly idleMs: number };
@@ -27,21 +28,25 @@ export class TestProcess {
   /** Starts a new process, in which `mutant` is active while the modules load. */
   async restart(mutant = -1): Promise<Outcome> {
     this.stop();
-    this.#child = fork(new URL('./worker.ts', import.meta.url), {
-      cwd: root,
-      env: { ...process.env, TEST_MODULES: 'compiled' },
-      execArgv: [
+    const worker = [
+      ...[
+        process.execPath,
         '--import',
         new URL('../../support/typescript.js', import.meta.url).href,
-        '--max-old-space-size=2000',
-        '--no-turbo-inlining',
-        '--single-threaded-gc',
-        '--min-semi-space-size=16',
       ],
+      ...['--max-old-space-size=2000', '--no-turbo-inlining', '--single-threaded-gc'],
+      ...['--min-semi-space-size=16', join(import.meta.dirname, 'worker.ts')],
+    ];
+    this.#child = spawn('bwrap', [...sandboxOptions(this.#build.directory), '--', ...worker], {
+      // Each child process would spend up to 60 ms on loading the machine's certificates.
+      env: { ...process.env, TEST_MODULES: 'compiled', NODE_EXTRA_CA_CERTS: undefined },
       stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
     });
     const started = await this.#outcome(this.#child, LOAD_LIMITS);
-    if (started.failure !== undefined) throw new Error(`worker.ts: ${started.failure}`);
+    if (started.failure !== undefined)
+      throw new Error(
+        `worker.ts did not start in bwrap, which needs user namespaces: ${started.failure}`,
+      );
     return this.run({ kind: 'load', build: this.#build, mutant }, LOAD_LIMITS);
   }
 
@@ -58,7 +63,7 @@ export class TestProcess {
   }
 
   #outcome(child: ChildProcess, limits: Limits): Promise<Outcome> {
-    const startMs = cpuMsOf(child);
+    const startMs = cpuMsOf(child.pid!);
     let usedMs = 0;
     // The watchdog counts its own calls, so that a run can be suspended.
     let idleMs = 0;
@@ -74,37 +79,16 @@ export class TestProcess {
         finish({ passed: [], failure });
       };
       const watchdog = setInterval(() => {
-        usedMs = cpuMsOf(child) - startMs;
-        if (isIdle(child)) idleMs += WATCH_MS;
+        usedMs = cpuMsOf(child.pid!) - startMs;
+        if (isIdle(child.pid!)) idleMs += WATCH_MS;
         if (usedMs > limits.cpuMs) fail('hangs in a loop');
         else if (idleMs > limits.idleMs) fail('hangs while it waits');
       }, WATCH_MS);
       child.on('exit', (code, signal) => fail(`the process exited with ${signal ?? code}`));
       child.on('message', (outcome: Outcome) => {
-        if (child.exitCode === null) usedMs = cpuMsOf(child) - startMs;
+        if (child.exitCode === null) usedMs = cpuMsOf(child.pid!) - startMs;
         finish(outcome);
       });
     });
   }
-}
-
-/** Returns the fields of a `stat` file after the command's name. */
-function statFields(folder: string): string[] {
-  return readFileSync(`${folder}/stat`, 'utf8').replace(/.*\) /, '').split(' ');
-}
-
-function isIdle({ pid }: ChildProcess): boolean {
-  const threads = `/proc/${pid}/task`;
-  try {
-    return readdirSync(threads).every((id) => statFields(`${threads}/${id}`)[0] === 'S');
-  } catch {
-    // A thread has just ended.
-    return false;
-  }
-}
-
-/** Returns the sum of `utime` and `stime`, which Linux counts in ticks of 10 ms. */
-function cpuMsOf({ pid }: ChildProcess): number {
-  const fields = statFields(`/proc/${pid}`);
-  return (Number(fields[11]) + Number(fields[12])) * 10;
 }

@@ -9,6 +9,7 @@ import { startTests, type Task, type Test, type VitestRunner } from '@vitest/run
 import { root } from '../../support/run.js';
 import { removeTemporaryDirectories } from '../../support/temporary-directory.js';
 import type { InstrumentedBuild } from './instrumented-build.ts';
+import { cpuMsOf } from './process-tree.ts';
 import { switches } from './switches.js';
 
 export type Job =
@@ -42,17 +43,15 @@ const withDescendants = (task: Task): Task[] =>
   task.type === 'test' ? [task] : [task, ...task.tasks.flatMap(withDescendants)];
 const testsOf = (task: Task): Test[] => withDescendants(task).filter((it) => it.type === 'test');
 
-function cpuMs(): number {
-  const { user, system } = process.cpuUsage();
-  return (user + system) / 1000;
-}
+/** Every process of the sandbox descends from its first one, also a detached broker. */
+const cpuMs = (): number => cpuMsOf(1);
 
 let judgedCount = 0;
 
 async function load(build: InstrumentedBuild): Promise<Outcome> {
-  const { directory, sources } = build;
+  const { sources } = build;
   judgedCount = build.judgedCount;
-  register('./hooks.js', import.meta.url, { data: pathToFileURL(directory).href });
+  register('./hooks.js', import.meta.url, { data: urlOf('dist') });
   for (const url of [...sources.map(urlOf), 'vitest']) await import(url);
   return {
     passed: [{ index: 0, cpuMs: 0, wallMs: 0, affectedBy: switches.takeAffecting(judgedCount) }],
