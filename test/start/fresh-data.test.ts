@@ -111,3 +111,12 @@ it("--fresh deletes nothing if a node's directory is a broken link, whose data m
   await expect(fresh({ dataDir: at('cluster') })).rejects.toThrow('broker-3 is a symbolic link');
   expect(emptied()).toEqual([]);
 });
+
+it('--fresh says of linked partitions only that it has kept their records', async () => {
+  for (const it of ['a/orders-0', 'b/orders-0']) write(it, 'partition.metadata');
+  link('b/orders-0', 'a/orders-1');
+  link('b/orders-0', 'a/shortcut');
+  const { stderr } = await fresh({ dataDir: at('a') });
+  expect(stderr.match(/(?<=kept the records in ).*(?=, because)/g)).toEqual([at('b/orders-0')]);
+  expect(emptied()).toEqual(['a']);
+});

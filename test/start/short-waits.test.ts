@@ -84,6 +84,46 @@ it("a user's config takes precedence over each short wait", () => {
   expect(properties).not.toHaveProperty(['group.consumer.min.heartbeat.interval.ms']);
 });
 
+describe.each(['consumer', 'share', 'streams'])('the heartbeat configs of %s groups', (type) => {
+  const keyOf = (name: string) => `group.${type}.${name}heartbeat.interval.ms`;
+  const otherKey = `group.${type === 'share' ? 'consumer' : 'share'}.heartbeat.interval.ms`;
+
+  async function configOf(options: object): Promise<KafkaConfig> {
+    if (!('cluster' in options)) return new KafkaConfig(nodeProperties(options));
+    const spec = { port: 19_092, memory: true, ...options };
+    return (await clusterConfigs({ spec, security: {} } as never, false))[0]!;
+  }
+
+  /** Returns the interval and its bounds, or the reason why the broker refuses them. */
+  const outcomeOf = (options: object) =>
+    configOf(options).then(
+      (config) => ['', 'min.', 'max.'].map((it) => config.int(keyOf(it))),
+      (error: Error) => error.message,
+    );
+
+  it.each<[Record<string, number>, boolean]>([
+    [{ 'min.': 100 }, true],
+    [{ 'min.': 1000 }, true],
+    [{ 'min.': 6000 }, false],
+    [{ 'max.': 200 }, false],
+    [{ 'max.': 1000 }, false],
+    [{ 'max.': 6000 }, true],
+    [{ '': 6000 }, true],
+    [{ 'min.': 1000, 'max.': 6000 }, true],
+    [{ 'min.': 1000, '': 500 }, false],
+    [{ 'min.': 100, '': 150, 'max.': 200 }, true],
+  ])('get no short wait beside %j, which is valid: %s', async (values, isValid) => {
+    const own = Object.entries(values).map(([name, value]) => [keyOf(name), String(value)]);
+    const given = overriding(Object.fromEntries(own));
+    const expected = await outcomeOf({ strict: true, ...given });
+    expect(Array.isArray(expected)).toBe(isValid);
+    for (const launch of [{}, { strict: true, shortWaits: true }, { cluster: { brokers: 1 } }]) {
+      expect(await outcomeOf({ ...launch, ...given })).toEqual(expected);
+      if (isValid) expect((await configOf({ ...launch, ...given })).int(otherKey)).toBe(300);
+    }
+  });
+});
+
 it('a delay that the user has removed does not count as removed by Odradek', () => {
   expect(propertiesOf({})).toHaveProperty([REMOVED], 'true');
   expect(propertiesOf(overriding({ [DELAY]: '0' }))).not.toHaveProperty([REMOVED]);

@@ -18,6 +18,7 @@ const BY_REASON: Record<string, Entry[]> = {
   ],
   'a signal that suspends a process, or that a process can handle': [
     ['cli/run/run.test.ts', 'with POSIX signals'],
+    ['platform/process/foreground-command.test.ts', 'a signal to odradek'],
     [
       'cli/run/run-chaos-process.test.ts',
       'a descendant that ignores SIGTERM',
@@ -59,6 +60,10 @@ const BY_REASON: Record<string, Entry[]> = {
       'slow consumers take no more memory',
       'slow reads do not make a consumer wait for memory',
     ],
+  ],
+  "POSIX's permissions": [
+    ['cli/project/temporary-files.test.ts', 'among other users'],
+    ['broker/runtime/disk/linked-files.test.ts', 'is writable, and as private'],
   ],
   'a FIFO': [['connect/connectors/file-stream.test.ts', 'tasks on named pipes without a peer']],
   "POSIX's resolution of symbolic links": [

@@ -2,11 +2,13 @@
 import { expect, it } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import { randomUuid } from '../../../src/base/uuid.ts';
+import { crc32 } from '../../../src/base/zlib.ts';
 import { parseCleanShutdown } from '../../../src/broker/log/checkpoints.ts';
 import { CLEAN_SHUTDOWN_FILE, offsetName } from '../../../src/broker/log/file-names.ts';
 import { defaultLogConfig } from '../../../src/broker/log/log-config.ts';
 import { dropDamage, planDrop } from '../../../src/broker/log/repair/drop-damage.ts';
 import { readGaps } from '../../../src/broker/log/state/missing-ranges.ts';
+import { MemoryDisk } from '../../../src/broker/runtime/disk/memory-disk.ts';
 import { loadLogs } from '../../../src/broker/runtime/offline/load-logs.ts';
 import { repairFiles } from '../../../src/broker/runtime/offline/repair-directory.ts';
 import { batchPositions } from '../../simulator/file-damage.ts';
@@ -107,6 +109,49 @@ it.each([[[1]], [[3]], [[5, 7]]])(
     }
   },
 );
+
+it('a repair keeps each byte of a segment that it copies in several steps', () => {
+  const disk = new MemoryDisk();
+  const { manager } = newManager(disk);
+  const log = manager.openLog('topic', 0, randomUuid(new Prng(1)), defaultLogConfig, WALL_MS);
+  for (let offset = 0; offset < 12; offset++)
+    log.appendAsLeader(batchOf([`${offset},`.repeat(offset < 10 ? 450_000 : 300_000)]), 0, WALL_MS);
+  manager.closeCleanly(BROKER_EPOCH);
+  const pathOf = (offset: number): string => `${DIRECTORY}/${offsetName(offset)}.log`;
+  const content = disk.readFile(pathOf(0))!;
+  content[batchPositions(content)[5]! + 100]! ^= 1;
+  disk.writeFileAtomic(pathOf(0), content, true);
+  repairFiles(disk, ROOT);
+  const parts = [pathOf(0), `${pathOf(0)}.5.damaged`, pathOf(6)].map((it) => disk.readFile(it)!);
+  expect(Buffer.concat(parts).equals(content)).toBe(true);
+});
+
+it('a repair of the last batch removes the empty segment after it, and no other', () => {
+  const disk = diskWith([8]);
+  disk.writeFileAtomic(`${DIRECTORY}/${offsetName(9)}.log`, Buffer.of(), true);
+  repairFiles(disk, ROOT);
+  const [log] = loadLogs(disk, ROOT, new CapturingLogger()).manager.logs();
+  expect(log!.segments.all.map(({ baseOffset }) => baseOffset)).toEqual([0, 3, 6]);
+  expect([log!.logEndOffset, outcomeOf(disk).gaps]).toEqual([8, null]);
+});
+
+it('a repair drops no message of an old format', () => {
+  const disk = diskWith([]);
+  // A message with magic 0, offset 1, and neither key nor value.
+  const message = Buffer.from(
+    `${'1'.padStart(16, '0')}0000000e000000000000${'f'.repeat(16)}`,
+    'hex',
+  );
+  message.writeUInt32BE(crc32(message.subarray(16)), 12);
+  const path = `${DIRECTORY}/${offsetName(0)}.log`;
+  const content = disk.readFile(path)!;
+  const [, second, third] = batchPositions(content);
+  const parts = [content.subarray(0, second), message, content.subarray(third)];
+  disk.writeFileAtomic(path, Buffer.concat(parts), true);
+  const { files } = outcomeOf(disk);
+  expect(() => repairFiles(disk, ROOT)).toThrow('would drop records that are not damaged');
+  expect(outcomeOf(disk).files).toEqual(files);
+});
 
 it('a repair that drops nothing keeps the broker epoch of the clean shutdown', () => {
   const disk = diskWith([]);

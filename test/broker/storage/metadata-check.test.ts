@@ -3,10 +3,14 @@ import { expect, it } from 'vitest';
 import { offsetName } from '../../../src/broker/log/file-names.ts';
 import { FlushedEnd } from '../../../src/broker/quorum/flushed-end.ts';
 import { MemoryDisk } from '../../../src/broker/runtime/disk/memory-disk.ts';
+import { dropsOf, repairFiles } from '../../../src/broker/runtime/offline/repair-directory.ts';
 import { readFlushedEnd, writeFlushedEnd } from '../../../src/broker/storage/flushed-offset.ts';
 import { checkMetadata } from '../../../src/broker/storage/metadata-check.ts';
 import { acceptMetadataLoss, repairMetadata } from '../../../src/broker/storage/metadata-repair.ts';
-import { findRemovedLogs } from '../../../src/broker/storage/removed-metadata.ts';
+import {
+  findRemovedLogs,
+  isMetadataRemoved,
+} from '../../../src/broker/storage/removed-metadata.ts';
 import {
   encodeBootstrapCheckpoint,
   snapshotFileName,
@@ -73,7 +77,10 @@ it.each<[string, string, Files, endOffset: number, isLost: boolean]>([
 ])('the check judges %s alike before and after its repair', (_name, log, files, endOffset, isLost) => {
   const disk = diskWith(log, files);
   const before = checkMetadata(disk, '/data', false)!;
+  expect(dropsOf(before, [])).toMatchObject(isLost ? [{ startOffset: endOffset }] : []);
   repairMetadata(disk, before);
+  const kept = disk.list(DIRECTORY).map(({ name }) => disk.readFile(`${DIRECTORY}/${name}`)!);
+  expect(log.split(/[ |]+/).filter((text) => !kept.some((it) => it.includes(batch(text))))).toEqual([]);
   const after = checkMetadata(disk, '/data', true)!;
   for (const { end, lostEnd } of [before, after]) expect([end.endOffset, lostEnd !== null]).toEqual([endOffset, isLost]);
   expect(after).toMatchObject({ damagedSnapshots: [], dropsStart: false });
@@ -156,6 +163,46 @@ it.each<[string, string, Files, partitionBytes: number, logDirs: string[], start
     );
   },
 );
+
+it('a node keeps its metadata if a log directory cannot be read, or has a broken link to a partition', () => {
+  const disk = diskWith('', { flushed: 3 });
+  expect(findRemovedLogs(disk, ['/data'])).not.toEqual([]);
+  const list = disk.list.bind(disk);
+  const link = {
+    name: 't-0',
+    isDirectory: false,
+    isBrokenLink: true,
+    sizeBytes: 0,
+    modifiedAtMs: 0,
+  };
+  disk.list = (path) => [...list(path), ...(path === '/data' ? [link] : [])];
+  expect(findRemovedLogs(disk, ['/data'])).toEqual([]);
+  disk.list = () => {
+    throw new Error('EIO');
+  };
+  expect(findRemovedLogs(disk, ['/data'])).toEqual([]);
+});
+
+it.each<[string, string, Files, recoveryPoints: string, boolean]>([
+  ['partitions that had records', '', {}, 't 0 0\nt 1 5', true],
+  ['only empty partitions', '', {}, 't 0 0\nt 1 0', false],
+  ['a metadata record', '0', {}, 't 0 0\nt 1 5', false],
+  ['a snapshot', '', { snapshot: 3 }, 't 0 0\nt 1 5', false],
+])('a node with %s decides whether its metadata was removed', (_name, log, files, points, is) => {
+  const disk = diskWith(log, files);
+  const checkpoint = Buffer.from(`0\n2\n${points}\n`);
+  disk.writeFileAtomic('/data/recovery-point-offset-checkpoint', checkpoint, true);
+  expect(isMetadataRemoved(disk, '/data')).toBe(is);
+  disk.writeFileAtomic(`${DIRECTORY}/quorum-state`, Buffer.of(), true);
+  expect(isMetadataRemoved(disk, '/data')).toBe(false);
+});
+
+it('an offline repair changes nothing if no metadata would be left', () => {
+  const changes = changesOf(diskWith('2 3', { brokenSnapshot: 2 }), (disk) =>
+    expect(() => repairFiles(disk, '/data')).toThrow('has no sound snapshot'),
+  );
+  expect(changes).toBe('');
+});
 
 // A position beyond the log stands for records that damage has cost.
 it.each([

@@ -1,6 +1,6 @@
 /** `odradek run`, with Node scripts and a shell as its command. */
 import { once } from 'node:events';
-import { readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -106,6 +106,26 @@ describe('with POSIX signals', () => {
     expect(await run.stop('SIGTERM')).toBe('SIGTERM');
     expect(await accepts(address)).toBe(false);
   });
+
+  // Only the foreground process group may read a terminal, and a pipe in place of a stream is no terminal.
+  it.each([[[]], [['--audit', '--json']]])(
+    'with %j, the command has the process group and the very streams of odradek run',
+    async (options) => {
+      const [input, output] = ['input', 'output'].map((it) => join(temporaryDirectory(), it));
+      writeFileSync(input!, 'typed');
+      const files = [openSync(input!, 'r'), openSync(output!, 'a')];
+      onTestFinished(() => files.forEach((it) => void closeSync(it)));
+      const script =
+        '[ "$(ps -o pgid= -p $$)" = "$(ps -o pgid= -p $PPID)" ] && ' +
+        '[ -f /dev/fd/0 ] && [ -f /dev/fd/1 ] && [ -f /dev/fd/2 ] && echo "read: $(cat)"';
+      const run = new Odradek(['run', ...options, '--', 'sh', '-c', script], {
+        cwd,
+        stdio: [files[0], files[1], files[1]],
+      });
+      await once(run.child, 'close');
+      expect(readFileSync(output!, 'utf8')).toMatch(/^read: typed$/m);
+    },
+  );
 
   it('exits with 128 plus the number of a signal that reports a crash', async () => {
     expect(await new Run(['--', 'sh', '-c', 'ulimit -c 0; kill -ABRT $$']).closed).toBe(134);

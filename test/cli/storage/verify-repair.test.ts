@@ -3,10 +3,15 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { Disk } from '../../../src/broker/log/disk.ts';
-import { repairFiles } from '../../../src/broker/runtime/offline/repair-directory.ts';
+import { readGaps } from '../../../src/broker/log/state/missing-ranges.ts';
+import {
+  repairDirectory,
+  repairFiles,
+} from '../../../src/broker/runtime/offline/repair-directory.ts';
 import { verifyDirectory } from '../../../src/broker/runtime/offline/verify-directory.ts';
 import { saveShortLogs } from '../../../src/broker/storage/short-logs.ts';
 import { newProgram } from '../../../src/cli/program.ts';
+import { lockDirectories } from '../../../src/platform/files/directory-lock.ts';
 import { filesOf } from '../../broker/damage/busy-cluster.ts';
 import { archivedFiles } from '../../broker/log/golden.ts';
 import { batchPositions, flipBits } from '../../simulator/file-damage.ts';
@@ -150,6 +155,22 @@ it('shows what a repair would drop, and drops it only with --execute', async () 
   expect(Buffer.concat(parts.map((it) => readFileSync(it)))).toEqual(before);
 });
 
+it('a repair changes nothing beside a running broker, and clears the note of a killed one', async () => {
+  const sim = withSegments();
+  sim.stop();
+  flipBatch(sim.disk, segment(4), 1);
+  saveDisk(sim.disk);
+  const locks = await lockDirectories([root]);
+  locks.note = 'nothing is lost';
+  const repair = () => repairDirectory(root, () => {});
+  await expect(repair().finally(() => locks.release())).rejects.toThrow('in use');
+  expect(readFileSync(segment(4, root))).toEqual(sim.disk.readFile(segment(4)));
+  await repair();
+  const next = await lockDirectories([root]);
+  next.release();
+  expect(next.note).toBe('');
+});
+
 it.each([0, 3, 4, 7, 9, 11])(
   'a broker serves all other records after offset %i was dropped',
   (offset) => {
@@ -182,6 +203,7 @@ it.each([
   sim.stop();
   flipBatch(sim.disk, segment(0), index);
   repairFiles(sim.disk, '/data');
+  expect(readGaps(sim.disk, '/data/t-0')).toBeNull();
   // Without its snapshots, the producer state comes from the log alone.
   for (const path of filesOf(sim.disk, '/data/t-0'))
     if (path.endsWith('.snapshot')) sim.disk.remove(path);

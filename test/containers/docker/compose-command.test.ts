@@ -1,101 +1,15 @@
-/** Tests what `odradek compose` hands to Docker. The test answers in place of the program `docker`, and records its calls. */
+/** Tests what `odradek compose` hands to Docker. */
 import childProcess from 'node:child_process';
-import { EventEmitter } from 'node:events';
-import { readFileSync, writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
-import { join } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
 import { runCompose } from '../../../src/cli/compose/run-compose.ts';
-import { runCommand } from '../../cli/run-command.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
-
-type Docker = {
-  /** The stopped containers of the project `shop`, as `docker ps` prints them. */
-  readonly stopped?: string;
-  readonly isFileInvalid?: boolean;
-  readonly dotEnv?: string;
-  readonly isPodman?: boolean;
-  readonly services?: object;
-  /** The targets of the bind mounts of each container. */
-  readonly binds?: readonly string[];
-  readonly hasAnonymousVolume?: boolean;
-};
-type Outcome = { commands: string[]; generated: string; error: string };
+import { answerTo, compose, type Docker, removeFakeDocker, SERVICES } from './fake-docker.ts';
 
 const REAL = 'shop-kafka-1\tconfluentinc/cp-kafka\texited\tkafka\t\n';
 const OURS = 'shop-kafka-1\tours\texited\tkafka\tconfluentinc/cp-kafka\n';
-const SERVICES = {
-  kafka: { image: 'confluentinc/cp-kafka', volumes: ['data:/var/lib/kafka/data'] },
-  db: { image: 'postgres' },
-};
 
-afterEach(() => {
-  vi.restoreAllMocks();
-  vi.unstubAllEnvs();
-  syncBuiltinESMExports();
-});
-
-function answerTo(args: readonly string[], docker: Docker): string {
-  const { stopped = '', isPodman, binds = [], hasAnonymousVolume } = docker;
-  if (args[0] === 'container')
-    return JSON.stringify([
-      ...binds.map((it) => ({ Type: 'bind', Destination: it })),
-      ...(hasAnonymousVolume
-        ? [{ Type: 'volume', Name: 'a'.repeat(64), Destination: '/own' }]
-        : []),
-    ]);
-  if (args[0] === '--version' && isPodman) return 'podman version 4.3.1\n';
-  if (args[0] === 'compose') return '2.40.0\n';
-  if (args[0] === 'version') return 'linux/amd64\n';
-  const isListed = ['ps', '--all', 'label=com.docker.compose.project=shop'].every((it) =>
-    args.includes(it),
-  );
-  return isListed ? stopped : '';
-}
-
-/** Returns the commands that Compose was given, without their global options, and the generated file. */
-async function compose(line: string, docker: Docker = {}): Promise<Outcome> {
-  const directory = temporaryDirectory('project');
-  const file = join(directory, 'compose.yaml');
-  writeFileSync(file, JSON.stringify({ services: docker.services ?? SERVICES }));
-  writeFileSync(join(directory, '.env'), docker.dotEnv ?? '');
-  const outcome: Outcome = { commands: [], generated: '', error: '' };
-  const execFile = (_: string, args: string[], __: object, done: (...all: unknown[]) => void) => {
-    if (/^(?:stop|rm)$/.test(args[0]!)) outcome.commands.push(`docker ${args.join(' ')}`);
-    done(
-      docker.isPodman && args[0] === 'version' ? new Error('template') : null,
-      answerTo(args, docker),
-      '',
-    );
-  };
-  const spawn = (_: string, args: string[]): EventEmitter => {
-    const [, project, ...others] = args.filter((it) => !it.startsWith('--env-file='));
-    const [own, generated = '', ...command] = others;
-    if (project !== '--project-name=shop' || own !== `--file=${file}`)
-      outcome.commands.push(`in another project: ${args.join(' ')}`);
-    outcome.commands.push(command.join(' '));
-    outcome.generated = readFileSync(generated.slice('--file='.length), 'utf8');
-    const child = new EventEmitter();
-    setImmediate(() => child.emit('exit', docker.isFileInvalid ? 15 : 0, null));
-    return child;
-  };
-  // On Windows, a program that is not on the PATH would be started through cmd.exe.
-  writeFileSync(join(directory, 'docker.exe'), '');
-  vi.stubEnv('PATH', directory);
-  vi.stubEnv('ODRADEK_KEEP', undefined);
-  vi.stubEnv('ODRADEK_CACHE', temporaryDirectory('cache'));
-  vi.spyOn(childProcess, 'execFile').mockImplementation(execFile as never);
-  vi.spyOn(childProcess, 'spawn').mockImplementation(spawn as never);
-  vi.spyOn(process, 'exit').mockImplementation((code) => {
-    throw new Error(`exit ${code}`);
-  });
-  syncBuiltinESMExports();
-  const words = ['-f', file, '-p', 'shop', '--image', 'ours', ...line.split(' ')];
-  await runCommand(words, [], runCompose).catch((error: Error) => {
-    outcome.error = error.message;
-  });
-  return outcome;
-}
+afterEach(removeFakeDocker);
 
 it.each<[string, Docker, string]>([
   ['up -d', { stopped: REAL }, "may hold real Kafka's data"],
@@ -278,6 +192,11 @@ it.each<[string, string, string, boolean]>([
   },
 );
 
+it("odradek compose start recreates no container for a tmpfs beside Kafka's data", async () => {
+  const docker = { stopped: OURS, tmpfs: ['/var/lib/kafka/data/logs'] };
+  expect((await compose('start', docker)).commands).toEqual(['start']);
+});
+
 const HELPER = 'shop-fix-1\tbusybox\texited\tfix\t\n';
 const WITH_HELPER = {
   kafka: SERVICES.kafka,
@@ -300,6 +219,17 @@ it.each<[string, string, string[]]>([
   async (line, bind, commands) => {
     const docker = { services: WITH_HELPER, stopped: HELPER, binds: [bind] };
     expect(await compose(line, docker)).toMatchObject({ commands, error: 'exit 0' });
+  },
+);
+
+it.each([
+  [HELPER.replace('exited', 'running'), ['docker stop shop-fix-1', 'docker rm --force shop-fix-1']],
+  [HELPER.replace('\n', '\tTrue\n'), []],
+])(
+  'a helper is stopped before its removal, and one of run stays: %j',
+  async (stopped, expected) => {
+    const { commands } = await compose('up', { services: WITH_HELPER, stopped, binds: ['/a'] });
+    expect(commands.filter((it) => it.startsWith('docker'))).toEqual(expected);
   },
 );
 

@@ -38,6 +38,8 @@ it.each<[object, string | undefined]>([
     { image: 'debezium/kafka' },
     { ...APACHE, volumes: ['/tmp'] },
     { ...APACHE, volumes: ['config:/mnt/shared/config'] },
+    { ...APACHE, volumes: ['config:/mnt/shared'] },
+    { ...APACHE, volumes: ['./server.properties:/mnt/shared/config/server.properties'] },
     { ...APACHE, environment: { KAFKA_LOG_DIRS: `/tmp/a,${DATA}` } },
     { ...CONFLUENT, tmpfs: ['/var/lib'] },
     { ...CONFLUENT, environment: { KAFKA_LOG_DIRS: 'logs' }, volumes: ['data:/home/appuser/logs'] },
@@ -55,6 +57,12 @@ it.each<[object, string | undefined]>([
   ].map((it): [object, undefined] => [it, undefined]),
 ])('the broker %j loses its records at: %s', (kafka, expected) => {
   expect(plan({ kafka }).plans[0]!.replacement).toMatchObject({ data: { lostAt: expected } });
+});
+
+it("keeps the records of a company's own image, which may put them elsewhere", () => {
+  const files = { '.env': 'ODRADEK_IMAGE_ALIASES=team/bus=apache/kafka:4.0.0' };
+  const { replacement } = plan({ kafka: { image: 'team/bus' } }, files).plans[0]!;
+  expect(replacement).toMatchObject({ data: { lostAt: undefined } });
 });
 
 it('says that it keeps the records that a script may delete', () => {

@@ -65,6 +65,7 @@ class Fetcher {
     if (this.isBusy) return;
     const { connection } = this.client;
     const { nowMs } = this.sim.clock;
+    const sentOffset = this.offset;
     if (this.sentAtMs !== null) {
       if (connection.replies.length === 0) return;
       const { sessionId, responses } = connection.takeReply('Fetch');
@@ -76,7 +77,12 @@ class Fetcher {
     }
     this.sentAtMs = nowMs;
     const { sessionId } = this;
-    const session = sessionId !== 0 && { sessionId, sessionEpoch: this.waitsMs.length, topics: [] };
+    const unchanged = this.offset === sentOffset && { topics: [] };
+    const session = sessionId !== 0 && {
+      sessionId,
+      sessionEpoch: this.waitsMs.length,
+      ...unchanged,
+    };
     const fields = { maxWaitMs: MAX_WAIT_MS, ...this.fields, ...session };
     this.client.send(
       'Fetch',
@@ -304,6 +310,38 @@ describe('the whole wait', () => {
     const { waitsMs } = cases[name]!(scene);
     scene.run(MAX_WAIT_MS + 10);
     expect(waitsMs).toEqual([MAX_WAIT_MS]);
+  });
+
+  const outsiders: Record<string, (scene: Scene) => Fetcher> = {
+    ...Object.fromEntries(
+      Object.entries(cases).filter(([name]) => /client id( in|$| and)|own client/.test(name)),
+    ),
+    'a fetch session of another client id': (scene) =>
+      scene.fetcher('tool', 0, { sessionEpoch: 0 }),
+    'a member that has left': (scene) => {
+      const fetcher = scene.fetcher();
+      scene.run(10);
+      scene.member.request('LeaveGroup', 1, { groupId: 'billing', memberId: scene.memberId });
+      scene.run(MAX_WAIT_MS);
+      return fetcher;
+    },
+    'a member whose session has expired': (scene) => {
+      const fetcher = scene.fetcher();
+      scene.run(610_000);
+      return fetcher;
+    },
+  };
+
+  it.each(Object.keys(outsiders))('lasts through idle times and records with %s', (name) => {
+    const scene = new Scene();
+    const { waitsMs } = outsiders[name]!(scene);
+    for (const idleMs of [3 * MAX_WAIT_MS, 24 * MAX_WAIT_MS, 3 * MAX_WAIT_MS]) {
+      const count = waitsMs.length;
+      scene.run(idleMs + 100);
+      expect(new Set(waitsMs.slice(count))).toEqual(new Set([MAX_WAIT_MS]));
+      for (const partition of [0, 1]) scene.produce(partition);
+      scene.run(10);
+    }
   });
 
   it('does not return because of a fault for another API or client', () => {

@@ -1,7 +1,8 @@
 /** A file that was moved elsewhere is read through its symbolic link, and copied back only to be changed. */
+import { randomBytes } from 'node:crypto';
 import * as fs from 'node:fs';
 import { normalize } from 'node:path';
-import { beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it, vi } from 'vitest';
 import { brokenLinkError } from '../../../../src/broker/log/foreign-entries.ts';
 import { FileDisk } from '../../../../src/broker/runtime/disk/file-disk.ts';
 import type { LinuxCalls } from '../../../../src/broker/runtime/net/linux-calls.ts';
@@ -12,6 +13,7 @@ import { temporaryDirectory } from '../../../support/temporary-directory.js';
 import { CapturingLogger } from '../../log/store.ts';
 
 const SEGMENT = '00000000000000000000.log';
+const MIB = 1024 * 1024;
 const MORE = Buffer.from('de');
 
 let root: string;
@@ -63,6 +65,88 @@ it.each<[string, (file: number) => unknown, string, number]>([
   disk.close(writer);
   expect([await read(reader), textOf(link), textOf(target)]).toEqual([text, text, 'abc']);
   expect(logger.lines).toEqual([expect.stringContaining(`${link} with a copy of ${bytes} bytes`)]);
+});
+
+it.each([0, 70_001, MIB, MIB + 1, 3 * MIB + 12_345])(
+  'the copy of a linked file of %i bytes has each byte, up to the size that is kept',
+  (sizeBytes) => {
+    const content = randomBytes(sizeBytes);
+    fs.writeFileSync(target, content);
+    const cut = link.replace(/log$/, 'index');
+    fs.symlinkSync(target, cut, 'file');
+    // An interrupted copy may be longer.
+    fs.writeFileSync(`${link}.tmp`, Buffer.alloc(sizeBytes + 9));
+    const keptBytes = Math.floor(sizeBytes * 0.8);
+    disk.writeSync(disk.open(link, true), sizeBytes, MORE);
+    disk.truncate(disk.open(cut, true), keptBytes);
+    expect([
+      fs.readFileSync(link).equals(Buffer.concat([content, MORE])),
+      fs.readFileSync(cut).equals(content.subarray(0, keptBytes)),
+      fs.readFileSync(target).equals(content),
+    ]).toEqual([true, true, true]);
+  },
+);
+
+it('a copy is durable before it replaces its link, and its name before the write', () => {
+  const steps: unknown[] = [];
+  for (const call of ['flushSync', 'flushDirectorySync'] as const)
+    vi.spyOn(disk, call).mockImplementation(() => {
+      steps.push([call, isLink(link), textOf(isLink(link) ? `${link}.tmp` : link)]);
+    });
+  disk.writeSync(disk.open(link, true), 3, MORE);
+  expect(steps).toEqual([
+    ['flushSync', true, 'abc'],
+    ['flushDirectorySync', false, 'abc'],
+  ]);
+});
+
+it('a copy that fails leaves the link, and the next write copies again', () => {
+  const file = disk.open(link, true);
+  vi.spyOn(disk, 'flushSync').mockImplementationOnce(() => {
+    throw Object.assign(new Error('the disk is full'), { code: 'ENOSPC' });
+  });
+  expect(() => disk.writeSync(file, 3, MORE)).toThrow(expect.objectContaining({ code: 'ENOSPC' }));
+  expect([isLink(link), fs.readdirSync(`${root}/t-0`)]).toEqual([true, [SEGMENT]]);
+  disk.writeSync(file, 3, MORE);
+  expect([textOf(link), textOf(target)]).toEqual(['abcde', 'abc']);
+});
+
+it('a copy serves only the handles of its own link, until the last of them closes', async () => {
+  const other = link.replace(/log$/, 'index');
+  fs.symlinkSync(target, other, 'file');
+  const [first, second, ofOther] = [link, link, other].map((it) => disk.open(it, true));
+  disk.writeSync(first!, 3, MORE);
+  disk.close(first!);
+  // The new handle may get the number of the closed one.
+  const reopened = disk.open(other, true);
+  disk.writeSync(second!, 5, MORE);
+  expect([await read(ofOther!), await read(reopened), textOf(link)]).toEqual([
+    'abc',
+    'abc',
+    'abcdede',
+  ]);
+});
+
+it.each([
+  ['a segment with another base offset', '00000000000000000007.log', SEGMENT, []],
+  ["another log's segment", SEGMENT, SEGMENT, ['partition.metadata']],
+  ['a file without a base offset', 'quorum-state', 'quorum-state', []],
+])('a link to %s is no moved file, so its target stays', (_, targetName, linkName, beside) => {
+  const [moved, path] = [`${root}/${targetName}`, `${root}/t-0/${linkName}`];
+  for (const it of [targetName, ...beside]) fs.writeFileSync(`${root}/${it}`, 'abc');
+  fs.rmSync(link);
+  fs.symlinkSync(moved, path, 'file');
+  disk.writeSync(disk.open(path, true), 3, MORE);
+  expect([textOf(path), textOf(moved)]).toEqual(['abcde', 'abc']);
+});
+
+it.each([
+  [0o400, 0o600],
+  [0o750, 0o640],
+])('the copy of a target with the mode %i is writable, and as private', (mode, expected) => {
+  fs.chmodSync(target, mode);
+  disk.writeSync(disk.open(link, true), 3, MORE);
+  expect(fs.statSync(link).mode & 0o777).toBe(expected);
 });
 
 it('a segment that was moved under its name is written in place, with one warning at its first change', () => {

@@ -1,0 +1,44 @@
+/** Tests that saving a snapshot removes and overwrites only its own files. */
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { writeSnapshot } from '../../src/testing/snapshot-writer.ts';
+import { temporaryDirectory } from '../support/temporary-directory.js';
+
+function fileOf(path: string, text: string, onRead = (): void => {}) {
+  const content = () => {
+    onRead();
+    return Buffer.from(text);
+  };
+  return { path, sizeBytes: 1, content };
+}
+
+it.each(['t-0/0.log', 'broker-1/meta.properties'])(
+  'a save that fails at %s removes its own files, but not one that has appeared meanwhile',
+  async (path) => {
+    const directory = temporaryDirectory();
+    const addNotes = (): void => writeFileSync(join(directory, 'notes.txt'), '');
+    const files = [fileOf('odradek-snapshot.json', 'a', addNotes), fileOf(path, 'too long')];
+    await expect(writeSnapshot(directory, files)).rejects.toThrow('8 bytes instead of 1');
+    expect(readdirSync(directory)).toEqual(['notes.txt']);
+  },
+);
+
+it('of two concurrent saves into one directory, one fails and leaves the files of the other', async () => {
+  const directory = temporaryDirectory();
+  const saves = await Promise.allSettled(
+    ['a', 'b'].map((it) => writeSnapshot(directory, [fileOf('t-0/0.log', it)])),
+  );
+  const saved = ['a', 'b'].filter((_, index) => saves[index]!.status === 'fulfilled');
+  expect([readFileSync(join(directory, 't-0/0.log'), 'utf8')]).toEqual(saved);
+});
+
+it("the manifest is written first and meta.properties last, and each broker's folder gets a .gitignore", async () => {
+  const directory = temporaryDirectory();
+  const order: string[] = [];
+  const names = ['odradek-snapshot.json', 't-0/0.log', 'meta.properties'];
+  const files = names.map((it) => fileOf(`broker-1/${it}`, 'a', () => void order.push(it)));
+  await writeSnapshot(directory, files.toReversed());
+  expect(order).toEqual(names);
+  expect(readFileSync(join(directory, 'broker-1/.gitignore'), 'utf8')).toBe('!*\n');
+});
