@@ -8,7 +8,7 @@ import { temporaryDirectory } from '../support/temporary-directory.js';
 function fileOf(path: string, text: string, onRead = (): void => {}) {
   const content = () => {
     onRead();
-    return Buffer.from(text);
+    return [Buffer.from(text)];
   };
   return { path, sizeBytes: 1, content };
 }

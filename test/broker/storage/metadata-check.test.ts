@@ -171,7 +171,7 @@ it('a node keeps its metadata if a log directory cannot be read, or has a broken
   const link = {
     name: 't-0',
     isDirectory: false,
-    isBrokenLink: true,
+    isBrokenLink: true as const,
     sizeBytes: 0,
     modifiedAtMs: 0,
   };

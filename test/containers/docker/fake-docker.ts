@@ -36,7 +36,7 @@ export type Docker = {
 };
 type Outcome = { commands: string[]; generated: string; notes: string; error: string };
 
-export const SERVICES = {
+export const SERVICES: { readonly kafka: object; readonly db: object } = {
   kafka: { image: 'confluentinc/cp-kafka', volumes: ['data:/var/lib/kafka/data'] },
   db: { image: 'postgres' },
 };

@@ -138,7 +138,9 @@ it.each<[string, Docker, string[]]>([
   '%s with %j starts a broker that it has recreated, unless it is interrupted: %j',
   async (line, docker, expected) => {
     const { generated } = await compose('up', withBroker(CONFLUENT));
-    const [stopped, later] = ['running', 'created'].map((it) => containerOf(generated, it));
+    const [stopped = '', later = ''] = ['running', 'created'].map((it) =>
+      containerOf(generated, it),
+    );
     const { commands } = await compose(line, withBroker(CONFLUENT, { stopped, later, ...docker }));
     expect(commands.map((it) => it.split(' ')[0])).toEqual(expected);
   },

@@ -6,8 +6,10 @@ import {
   type DeferringDisk,
   withPendingChanges,
 } from '../../../../src/broker/runtime/disk/deferring-disk.ts';
+import { PendingChanges } from '../../../../src/broker/runtime/disk/pending-changes.ts';
 import { mountDisk } from '../../../simulator/restricted-disk.ts';
 import { SimDisk } from '../../../simulator/sim-disk.ts';
+import { changesOf } from '../../log/store.ts';
 
 const ROOT = '/data';
 const DIRECTORIES = ['d', 'd2', 'f'].map((name) => `${ROOT}/${name}`);
@@ -156,4 +158,89 @@ describe('DeferringDisk.shutDown', () => {
     await disk.shutDown();
     expect(physical.exists(JOURNAL)).toBe(true);
   });
+});
+
+it.each([
+  { kind: 'rename', path: 'd/a', name: '../b' },
+  { kind: 'rename', path: 'd/a', name: '..\\b' },
+  { kind: 'rename', path: 'd/a', name: 7 },
+  { kind: 'remove', path: 'd/../d/a' },
+  { kind: 'remove', path: 'd/./a' },
+  { kind: 'readFile', path: 'd/a' },
+])('DeferringDisk ignores the invalid journal entry %j', (entry) => {
+  const physical = newDisk();
+  physical.makeDirectory(`${ROOT}/d`);
+  physical.writeFileAtomic(`${ROOT}/d/a`, Buffer.from('kept'), true);
+  physical.writeFileAtomic(JOURNAL, Buffer.from(`${JSON.stringify([entry])}\n`), true);
+  const disk = withPendingChanges(physical, [ROOT]);
+  disk.finish();
+  for (const it of [disk, physical])
+    expect(contentsOf(it)).toEqual([`${ROOT}/d`, `${ROOT}/d/a=kept`]);
+});
+
+it('DeferringDisk moves a file to another folder, and changes files outside its roots directly', () => {
+  const physical = newDisk();
+  const disk = withPendingChanges(physical, [ROOT]);
+  for (const it of ['/other', `${ROOT}/d`]) disk.makeDirectory(it);
+  for (const it of ['/other/a', '/other/b', `${ROOT}/a`, `${ROOT}/d/a`])
+    disk.writeFileAtomic(it, Buffer.from(it), true);
+  disk.rename('/other/a', '/other/c');
+  disk.remove('/other/b');
+  const held = mountDisk(physical, { heldPaths: new Set([`${ROOT}/d/a`]) }, new Prng(1), [ROOT]);
+  // The journal could only record a rename within the folder.
+  expect(() => held.rename(`${ROOT}/d/a`, `${ROOT}/b`)).toThrow();
+  disk.rename(`${ROOT}/a`, `${ROOT}/d/b`);
+  expect([...contentsOf(physical, '/other'), ...contentsOf(physical, `${ROOT}/d`)]).toEqual([
+    '/other/c=/other/a',
+    `${ROOT}/d/a=${ROOT}/d/a`,
+    `${ROOT}/d/b=${ROOT}/a`,
+  ]);
+});
+
+it('a pending change is durable, and a torn line of the journal is durably gone before the next', () => {
+  const physical = newDisk();
+  physical.writeFileAtomic(JOURNAL, Buffer.from('[{"kind":"rem'), true);
+  const changes = changesOf(physical, (disk) =>
+    new PendingChanges(disk, ROOT).record([{ kind: 'remove', path: `${ROOT}/a` }]),
+  );
+  expect(changes).toBe(`\
+flushDirectorySync data
+truncate .pending-changes
+flushSync .pending-changes
+writeSync .pending-changes
+flushSync .pending-changes`);
+});
+
+it('DeferringDisk defers no removal that fails for another reason than an open file', () => {
+  const physical = newDisk();
+  physical.makeDirectory(`${ROOT}/d`);
+  physical.writeFileAtomic(`${ROOT}/d/a`, Buffer.from('kept'), true);
+  expect(() => withPendingChanges(physical, [ROOT]).removeDirectory(`${ROOT}/d`)).toThrow();
+  expect(physical.exists(JOURNAL)).toBe(false);
+});
+
+it.each([true, false])(
+  'a pending removal also hides a name in other case only if case is ignored: %s',
+  (is) => {
+    const physical = Object.assign(newDisk(), { ignoresCase: () => is });
+    const changes = new PendingChanges(physical, ROOT);
+    changes.record([{ kind: 'remove', path: `${ROOT}/a` }]);
+    expect(changes.involves(`${ROOT}/A`)).toBe(is);
+  },
+);
+
+it("behind a link, a journal removes only a log's files", () => {
+  const physical = Object.assign(newDisk(), { isLink: (path: string) => path === `${ROOT}/d` });
+  physical.makeDirectory(`${ROOT}/d`);
+  const names = ['my-quorum-state', 'quorum-state.tmp', 'partition.metadata'];
+  for (const name of names) physical.writeFileAtomic(`${ROOT}/d/${name}`, Buffer.of(), true);
+  const entries = [
+    ...names.map((it) => ({ kind: 'remove', path: `d/${it}` })),
+    { kind: 'rename', path: 'd/partition.metadata', name: 'my-quorum-state' },
+  ];
+  physical.writeFileAtomic(JOURNAL, Buffer.from(`${JSON.stringify(entries)}\n`), true);
+  const pending = [...new PendingChanges(physical, ROOT).values()];
+  expect(pending).toEqual(
+    names.slice(1).map((it) => ({ kind: 'remove', path: `${ROOT}/d/${it}` })),
+  );
 });

@@ -4,6 +4,7 @@ import * as fs from 'node:fs';
 import { normalize } from 'node:path';
 import { beforeEach, expect, it, vi } from 'vitest';
 import { brokenLinkError } from '../../../../src/broker/log/foreign-entries.ts';
+import { measureEntry } from '../../../../src/broker/runtime/disk/broken-links.ts';
 import { FileDisk } from '../../../../src/broker/runtime/disk/file-disk.ts';
 import type { LinuxCalls } from '../../../../src/broker/runtime/net/linux-calls.ts';
 import { SocketSendfile } from '../../../../src/broker/runtime/net/socket-sendfile.ts';
@@ -209,4 +210,19 @@ it('a segment or an index whose link breaks is an error, and not an empty file',
 it("the error for a broken link has Windows' separators in a Windows path", () => {
   expect(brokenLinkError('C:\\data/t-0').message).toMatch(/^C:\\data\\t-0 is/);
   expect(brokenLinkError('/a\\b/t-0').message).toMatch(/^\/a\\b\/t-0 is/);
+});
+
+it("a listed file that has vanished is an error if it is a broker's, and else no entry", () => {
+  fs.rmSync(link);
+  expect(() => measureEntry(`${root}/t-0`, SEGMENT)).toThrow('ENOENT');
+  expect(measureEntry(`${root}/t-0`, 'notes.txt')).toBeNull();
+});
+
+it('a removal that fails is reported, unless the file is gone', async () => {
+  const errors: unknown[] = [];
+  for (const path of [link, link, `${root}/t-0`]) {
+    disk.requestRemove(path, 1);
+    errors.push((await waitUntil(() => disk.takeCompletions()[0])).error);
+  }
+  expect([errors, textOf(target)]).toEqual([[null, null, expect.anything()], 'abc']);
 });
