@@ -29,11 +29,15 @@ export function handleOffsetFetch(
 ): void {
   if (context.apiVersion === 0) {
     // Version 0 reads offsets from ZooKeeper, so a KRaft broker advertises it but cannot serve it.
-    const group = {
-      groupId: request.groupId,
-      errorCode: ErrorCode.UNSUPPORTED_VERSION,
-      topics: [],
-    };
+    const { groupId } = request;
+    const errorCode = broker.access.isAllowedOnGroup(
+      context.requester,
+      AclOperation.DESCRIBE,
+      groupId,
+    )
+      ? ErrorCode.UNSUPPORTED_VERSION
+      : ErrorCode.GROUP_AUTHORIZATION_FAILED;
+    const group = { groupId, errorCode, topics: [] };
     broker.reply(context.ticket, singleResponse(group, request, 0));
     return;
   }

@@ -218,6 +218,16 @@ export const OLDER_RELEASE_DIFFERENCES: readonly Accepted[] = [
     endsSequence: true,
   },
   {
+    name: '3.9-blank-metrics',
+    reason:
+      "Kafka 3.9 describes a subscription's blank `metrics` with its spaces, and Kafka 4 as empty.",
+    manual: 'blank `metrics` are described as empty',
+    apis: ['DescribeConfigs'],
+    paths: ['results.configs.value'],
+    values: [[' ', '']],
+    when: (scene) => isOlderRelease(scene) && parent(scene).kafka['name'] === 'metrics',
+  },
+  {
     name: '3.9-internal-segment-bytes',
     reason: "Kafka 4.1 has added this config, which only Kafka's own tests set.",
     apis: ['CreateTopics', 'AlterConfigs', 'IncrementalAlterConfigs'],

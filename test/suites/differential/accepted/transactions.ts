@@ -170,8 +170,11 @@ export const TRANSACTION_DIFFERENCES: readonly Accepted[] = [
       'A refused batch with an epoch that was never issued still counts as the first of the next transaction. ' +
       'Odradek keeps that order over the marker of an earlier epoch, so that no batch overtakes another.',
     apis: ['Produce'],
-    paths: ['responses.partitionResponses.errorCode'],
-    values: [['NONE', 'OUT_OF_ORDER_SEQUENCE_NUMBER']],
+    paths: ['responses.partitionResponses.errorCode', 'outcome'],
+    values: [
+      ['NONE', 'OUT_OF_ORDER_SEQUENCE_NUMBER'],
+      ['connection kept', 'connection closed'],
+    ],
     when: (scene) =>
       forgedBatches(scene).some(
         (batch) => batch['transactional'] && batch['actor'] === scene.exchange.step.actor,
