@@ -3,6 +3,7 @@ import type { Totals } from '../../support/suite.js';
 import type { Arena } from './arena.ts';
 import { generate, profileOf } from './generator/profiles.ts';
 import type { Outcome } from './lockstep.ts';
+import { NO_RESPONSE } from './peers/peer.ts';
 import { runInTime, withoutRaces } from './races.ts';
 import { describeExchange, describeFailure, signatureOf } from './report.ts';
 import type { Setup } from './setups.ts';
@@ -95,7 +96,9 @@ export class Search {
     const title = `FAILED seed ${seed} (${profile}${pace}) after ${seconds} s: ${signature}`;
     if (increment(this.failures, signature) > 1) return console.log(title);
     const found = { steps: steps.slice(0, outcome.stepCount), outcome };
-    const small = this.options.shrinks ? await shrink(arena, found, signature) : found;
+    // Each attempt at a sequence without a response would wait for its timeout.
+    const shrinks = this.options.shrinks && !signature.includes(NO_RESPONSE);
+    const small = shrinks ? await shrink(arena, found, signature) : found;
     const sequence = formatSequence({ setup: this.setup, shows: signature, steps: small.steps });
     console.log(
       `${title}\n${command} repeats it. In this sequence, ${describeFailure(small.outcome.failures)}\n${sequence}`,

@@ -44,6 +44,16 @@ function isMissingOn(side: 'kafka' | 'odradek', { difference }: Scene): boolean 
   return MISSING_OR_EMPTY.some((it) => isDeepStrictEqual(it, pair));
 }
 
+/** Returns whether a member has been given an id, and has not joined with it. */
+function hasAbandonedId(scene: Scene): boolean {
+  const joins = earlierInGroup(scene, 'JoinGroup').map(({ kafka }) => kafka);
+  const joined = [...joins.filter(({ errorCode }) => errorCode === 'NONE'), scene.exchange.kafka];
+  return joins.some(
+    ({ errorCode, memberId }) =>
+      errorCode === 'MEMBER_ID_REQUIRED' && !joined.some((it) => it['memberId'] === memberId),
+  );
+}
+
 /** Returns whether Kafka has started the group afresh: without its pending members, generation and protocol type. */
 function isNewOnKafka(scene: Scene): boolean {
   const { path, kafka, odradek } = scene.difference;
@@ -51,6 +61,9 @@ function isNewOnKafka(scene: Scene): boolean {
     return kafka === 1 && Number(odradek) > 1 && Number(odradek) < scene.history.length;
   if (path === 'groups.protocolType')
     return kafka === '' && (odradek === 'consumer' || odradek === 'connect');
+  // Odradek's rebalance still waits for the member that was about to join.
+  if (path === 'outcome')
+    return odradek === NO_RESPONSE && kafka === 'response' && hasAbandonedId(scene);
   return kafka === 'UNKNOWN_MEMBER_ID' && odradek === 'NONE';
 }
 
@@ -210,7 +223,7 @@ export const OLDER_GROUP_DIFFERENCES: readonly Accepted[] = [
       'DeleteTopics and OffsetDelete make Kafka 3.9 remove the groups without members and offsets, even one that a member is about to join.',
     manual: 'do not remove a group without members and offsets',
     apis: [...GROUP_APIS, 'LeaveGroup'],
-    paths: [...GROUP_PATHS, 'members.errorCode', 'generationId', 'groups.protocolType'],
+    paths: [...GROUP_PATHS, 'members.errorCode', 'generationId', 'groups.protocolType', 'outcome'],
     values: (scene) => isMissingOn('kafka', scene) || isNewOnKafka(scene),
     when: (scene) => {
       const [first] = earlierInGroup(scene, 'JoinGroup', 'OffsetCommit', 'TxnOffsetCommit');
