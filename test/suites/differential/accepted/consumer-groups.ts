@@ -109,7 +109,7 @@ function hasLostPreviousEpoch(scene: Scene): boolean {
   );
 }
 
-/** Returns whether a member has replaced its pattern with one that matches no topic that exists. */
+/** Returns whether a member has replaced a pattern that matches a topic with one that matches none. */
 function hasChangedToEmptyPattern(scene: Scene): boolean {
   const topics = new Set<unknown>();
   for (const { step, kafka } of earlier(scene, 'CreateTopics', 'DeleteTopics')) {
@@ -118,13 +118,24 @@ function hasChangedToEmptyPattern(scene: Scene): boolean {
       if (step.api === 'CreateTopics') topics.add(name);
       else topics.delete(name);
   }
-  return heartbeatsOf(scene).some((it) => {
-    if (!it.before?.pattern || !changesOnlyPattern(it)) return false;
-    const pattern = compileRe2(String(it.after.pattern));
-    return (
-      typeof pattern !== 'string' && ![...topics].some((name) => pattern.matches(String(name)))
-    );
-  });
+  const matchesAny = (text: unknown): boolean => {
+    const pattern = compileRe2(String(text));
+    return typeof pattern !== 'string' && [...topics].some((name) => pattern.matches(String(name)));
+  };
+  return heartbeatsOf(scene).some(
+    (it) =>
+      it.before !== undefined &&
+      changesOnlyPattern(it) &&
+      matchesAny(it.before.pattern) &&
+      !matchesAny(it.after.pattern),
+  );
+}
+
+/** Returns whether the values differ as they do if only Odradek has begun a rebalance. */
+function isFurtherRebalance({ difference: { path, kafka, odradek } }: Scene): boolean {
+  if (path.endsWith('Epoch')) return odradek === Number(kafka) + 1;
+  if (path.endsWith('groupState')) return odradek === 'Assigning' || odradek === 'Reconciling';
+  return [kafka, odradek].every((it) => it === undefined || typeof it === 'object');
 }
 
 /** Returns whether only members that left have sent heartbeats between a change of topics and the change of a pattern. */
@@ -189,11 +200,19 @@ export const CONSUMER_GROUP_DIFFERENCES: readonly Accepted[] = [
       "If a member's new pattern matches nothing and the group's topics stay the same, Kafka computes no new assignment. The member's partitions then have no consumer.",
     manual: 'changes to a pattern that matches no topic',
     apis: ['ConsumerGroupHeartbeat', 'ConsumerGroupDescribe', 'ListGroups'],
-    paths: ['memberEpoch', 'groups.groupEpoch', 'groups.groupState'],
-    values: ({ difference: { kafka, odradek } }) =>
-      typeof kafka === 'number'
-        ? odradek === kafka + 1
-        : odradek === 'Assigning' && (kafka === 'Stable' || kafka === 'Reconciling'),
+    paths: [
+      'memberEpoch',
+      'assignment',
+      'assignment.topicPartitions',
+      'assignment.topicPartitions.partitions',
+      'groups.groupEpoch',
+      'groups.assignmentEpoch',
+      'groups.groupState',
+      'groups.members.memberEpoch',
+      'groups.members.targetAssignment.topicPartitions',
+      'groups.members.targetAssignment.topicPartitions.partitions',
+    ],
+    values: isFurtherRebalance,
     when: hasChangedToEmptyPattern,
     endsSequence: true,
   },
