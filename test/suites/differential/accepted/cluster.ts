@@ -76,6 +76,25 @@ export const CLUSTER_DIFFERENCES: readonly Accepted[] = [
     when: ({ exchange }) => exchange.step.isMisrouted === true,
   },
   {
+    name: 'invalid-acks-at-follower',
+    reason:
+      'Kafka verifies a transaction before it checks `acks`, so a follower names the leader. No client sends invalid `acks`.',
+    apis: ['Produce'],
+    paths: [
+      'responses.partitionResponses.errorCode',
+      'responses.partitionResponses.currentLeader.leaderId',
+      'responses.partitionResponses.currentLeader.leaderEpoch',
+      'nodeEndpoints',
+    ],
+    values: ({ difference: { path, kafka, odradek } }) => {
+      if (path === 'nodeEndpoints') return isMessage(kafka) && odradek === undefined;
+      if (path.includes('currentLeader')) return Number(kafka) >= 0 && odradek === -1;
+      return kafka === 'NOT_LEADER_OR_FOLLOWER' && odradek === 'INVALID_REQUIRED_ACKS';
+    },
+    when: ({ setup, exchange: { step } }) =>
+      setup.nodeCount > 1 && step.request['acks'] === 2 && step.request['transactionalId'] !== null,
+  },
+  {
     name: 'member-id-from-another-node',
     reason:
       "With NOT_COORDINATOR, Odradek repeats the request's member id. Clients keep their own.",

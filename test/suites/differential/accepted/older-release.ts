@@ -251,12 +251,13 @@ export const OLDER_RELEASE_DIFFERENCES: readonly Accepted[] = [
   {
     name: '3.9-unknown-election-type',
     reason:
-      'Kafka 3.9 checks the type of an election only for each partition. No client sends an unknown type.',
+      'Kafka checks the type of an election only for each partition, and 3.9 then has no error for the whole request. No client sends an unknown type.',
     apis: ['ElectLeaders'],
     paths: ['errorCode'],
     values: [['NONE', 'INVALID_REQUEST']],
     when: (scene) =>
-      isOlderRelease(scene) && requested(scene, 'electionType').includes(UNKNOWN_ELECTION_TYPE),
+      (isOlderRelease(scene) || requested(scene, 'topicPartitions.partitions').length === 0) &&
+      requested(scene, 'electionType').includes(UNKNOWN_ELECTION_TYPE),
   },
   {
     name: '3.9-repeated-feature',
