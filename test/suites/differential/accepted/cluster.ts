@@ -4,6 +4,7 @@ import { ConfigSource } from '../../../../src/protocol/config/config-source.ts';
 import type { ApiName } from '../../../simulator/messages.ts';
 import { isMessage, valuesAt } from '../step.ts';
 import { type Accepted, earlier, parent, requested, type Scene } from './entry.ts';
+import { BATCHES } from './records.ts';
 
 const EPOCH_ERRORS = ['FENCED_LEADER_EPOCH', 'UNKNOWN_LEADER_EPOCH'];
 
@@ -34,6 +35,20 @@ function hasOnlyAbortedOffsets(scene: Scene): boolean {
     ...requested(scene, 'groupId'),
   ];
   return groupIdsOf('TxnOffsetCommit').some((it) => named.includes(it) && !others.includes(it));
+}
+
+/** Returns whether a batch that continues a sequence has been refused once, by a leader that may be new. */
+function isHeldAtNewLeader(scene: Scene): boolean {
+  const messages = valuesAt(scene.exchange.odradek, 'responses.partitionResponses.errorMessage');
+  const isHeld =
+    messages.includes('Any earlier batch of this producer must be retried first') ||
+    requested(scene, 'acks').includes(0);
+  return (
+    isHeld &&
+    requested(scene, `${BATCHES}.sequence`).includes('gap') &&
+    scene.setup.nodeCount > 1 &&
+    earlier(scene, 'AlterPartitionReassignments', 'ElectLeaders').length > 0
+  );
 }
 
 export const CLUSTER_DIFFERENCES: readonly Accepted[] = [
@@ -93,6 +108,22 @@ export const CLUSTER_DIFFERENCES: readonly Accepted[] = [
     },
     when: ({ setup, exchange: { step } }) =>
       setup.nodeCount > 1 && step.request['acks'] === 2 && step.request['transactionalId'] !== null,
+  },
+  {
+    name: 'later-batch-at-new-leader',
+    reason:
+      "A new leader refuses an unknown producer's later batch once, so that it cannot overtake one that the former leader has refused.",
+    manual: "it refuses an unknown producer's later batch once",
+    apis: ['Produce'],
+    paths: ['responses.partitionResponses.errorCode', 'nodeEndpoints', 'outcome'],
+    values: ({ difference: { path, kafka, odradek } }) =>
+      path === 'nodeEndpoints'
+        ? kafka === undefined && isMessage(odradek)
+        : ['NONE,NOT_LEADER_OR_FOLLOWER', 'connection kept,connection closed'].includes(
+            `${kafka},${odradek}`,
+          ),
+    when: isHeldAtNewLeader,
+    endsSequence: true,
   },
   {
     name: 'member-id-from-another-node',

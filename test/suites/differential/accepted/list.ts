@@ -7,6 +7,7 @@
 import { ADMIN_DIFFERENCES } from './admin.ts';
 import { CLUSTER_DIFFERENCES } from './cluster.ts';
 import { CONSUMER_GROUP_DIFFERENCES } from './consumer-groups.ts';
+import { CRASH_DIFFERENCES } from './crashes.ts';
 import type { Accepted } from './entry.ts';
 import { GROUP_DIFFERENCES } from './groups.ts';
 import { OLDER_GROUP_DIFFERENCES } from './older-groups.ts';
@@ -29,4 +30,5 @@ export const ACCEPTED: readonly Accepted[] = [
   ...OLDER_RELEASE_DIFFERENCES,
   ...OLDER_RECORD_DIFFERENCES,
   ...OLDER_GROUP_DIFFERENCES,
+  ...CRASH_DIFFERENCES,
 ];

@@ -157,8 +157,15 @@ export const STREAMS_DIFFERENCES: readonly Accepted[] = [
         (it) => `partitionsByUserEndpoint${it}`,
       ),
     ],
-    values: ({ difference: { kafka, odradek } }) =>
-      [kafka, odradek].every(isListOrNothing) || Math.abs(Number(kafka) - Number(odradek)) === 1,
+    values: (scene) => {
+      const { kafka, odradek } = scene.difference;
+      // The member that must give up its tasks stays at an earlier epoch.
+      const distanceMax = heartbeats(scene, 'NONE').length;
+      return (
+        [kafka, odradek].every(isListOrNothing) ||
+        Math.abs(Number(kafka) - Number(odradek)) <= distanceMax
+      );
+    },
     when: (scene) => heartbeats(scene, 'FENCED_INSTANCE_ID', 'UNRELEASED_INSTANCE_ID').length > 0,
     endsSequence: true,
   },
