@@ -22,12 +22,18 @@ function lastOffsetOf(partition: Message): number {
   return Number(valuesAt(partition, 'records.lastOffset').at(-1) ?? -1);
 }
 
-/** Returns whether Kafka's batches of a partition are a non-empty beginning of Odradek's. */
-function isBeginning(scene: Scene): boolean {
-  const kafka = valuesAt(parent(scene).kafka, 'records');
-  const odradek = valuesAt(parent(scene).odradek, 'records');
-  const isShorter = kafka.length > 0 && kafka.length < odradek.length;
-  return isShorter && isDeepStrictEqual(kafka, odradek.slice(0, kafka.length));
+/** Returns whether this side's batches of a partition are a non-empty beginning of the other's. */
+function isBeginning(scene: Scene, side: 'kafka' | 'odradek'): boolean {
+  const part = valuesAt(parent(scene)[side], 'records');
+  const all = valuesAt(parent(scene)[side === 'kafka' ? 'odradek' : 'kafka'], 'records');
+  const isShorter = part.length > 0 && part.length < all.length;
+  return isShorter && isDeepStrictEqual(part, all.slice(0, part.length));
+}
+
+/** Returns whether Kafka's batches are from before and after a restart, which raises the leader epoch. */
+function spansRestart(scene: Scene): boolean {
+  const epochs = valuesAt(parent(scene).kafka, 'records.leaderEpoch').map(Number);
+  return scene.restartIndex >= 0 && epochs[0]! < epochs.at(-1)!;
 }
 
 /** A log rolls within a sequence only with a config of its segments, or after a record from 1970. */
@@ -111,7 +117,17 @@ export const RECORD_DIFFERENCES: readonly Accepted[] = [
     apis: ['Fetch'],
     paths: ['responses.partitions.records', 'responses.partitions.abortedTransactions'],
     values: (scene) => isBeyondRecords(scene, 'odradek'),
-    when: (scene) => isBeginning(scene) && mayHaveRolled(scene),
+    when: (scene) => isBeginning(scene, 'kafka') && mayHaveRolled(scene),
+  },
+  {
+    name: 'fetch-over-a-restart',
+    reason:
+      'Odradek ends a response with the records that an earlier request has read from disk, and leaves the newer ones for the next fetch.',
+    manual: 'A Fetch or ShareFetch reads records from before and after a restart',
+    apis: ['Fetch'],
+    paths: ['responses.partitions.records', 'responses.partitions.abortedTransactions'],
+    values: (scene) => isBeyondRecords(scene, 'kafka'),
+    when: (scene) => isBeginning(scene, 'odradek') && spansRestart(scene),
   },
   {
     name: 'fetch-before-segment-check',

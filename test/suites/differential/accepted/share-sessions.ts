@@ -199,7 +199,7 @@ export const SHARE_SESSION_DIFFERENCES: readonly Accepted[] = [
     name: 'share-fetch-over-a-restart',
     reason:
       'Odradek ends a response with the records that an earlier request has read from disk, and leaves the newer ones for the next fetch.',
-    manual: 'A ShareFetch reads records from before and after a restart',
+    manual: 'A Fetch or ShareFetch reads records from before and after a restart',
     apis: ['ShareFetch'],
     paths: FETCHED_PATHS,
     values: areStructs,
