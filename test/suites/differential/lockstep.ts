@@ -76,7 +76,7 @@ class Lockstep implements Outcome {
     if (step.api === 'Restart') {
       this.waiting = [];
       this.restartIndex = index;
-      for (const peer of this.peers) peer.disconnect();
+      await Promise.all(this.peers.map((peer) => peer.disconnect()));
       return this.restart();
     }
     if (step.request['subscribedTopicRegex'])

@@ -80,14 +80,14 @@ export class LivePeer implements Peer {
       );
   }
 
-  disconnect(): void {
+  async disconnect(): Promise<void> {
     this.connections.closeAll();
-    this.settler.expectPatternRefresh();
+    await this.settler.settleBeforeRestart();
   }
 
   async cleanUp(): Promise<void> {
     const { probes, setup } = this.deployment;
-    this.disconnect();
+    this.connections.closeAll();
     for (const [sessionId, nodeId] of this.fetchSessions)
       await probes.request(nodeId, 'Fetch', 12, { sessionId, sessionEpoch: -1 });
     await this.deleteTopics();

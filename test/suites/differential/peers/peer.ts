@@ -18,8 +18,8 @@ export type Peer = {
   send(step: RequestStep, index: number): Promise<Call>;
   /** Resolves when the group coordinator has had the time to respond to the requests that were sent before. */
   catchUp(): Promise<void>;
-  /** Closes the sequence's connections, as before a restart. */
-  disconnect(): void;
+  /** Closes the sequence's connections, and resolves when the broker is ready to be restarted. */
+  disconnect(): Promise<void>;
   /** Removes what would disturb later sequences. */
   cleanUp(): Promise<void>;
 };

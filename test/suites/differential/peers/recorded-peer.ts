@@ -28,7 +28,7 @@ export class RecordedPeer implements Peer {
 
   async catchUp(): Promise<void> {}
 
-  disconnect(): void {}
+  async disconnect(): Promise<void> {}
 
   async cleanUp(): Promise<void> {}
 }

@@ -34,6 +34,7 @@ export class Settler {
   private readonly requestedTopics = new Set<string>();
   /** The resolved patterns of each group that has had a pattern. */
   private readonly patternsByGroup = new Map<string, readonly string[]>();
+  private readonly shareGroupIds = new Set<string>();
 
   constructor(deployment: Deployment, names: Names) {
     this.deployment = deployment;
@@ -44,6 +45,8 @@ export class Settler {
   async settle(step: RequestStep, request: Message, response: Message): Promise<void> {
     if (isRead(step) || step.api === 'Fetch') return;
     const { api } = step;
+    if (api === 'ShareFetch' && response['errorCode'] === ErrorCode.NONE)
+      this.shareGroupIds.add(String(request['groupId']));
     const creates = this.noteCreations(step, request, response);
     if (api === 'AlterPartitionReassignments') await this.reassignmentsEnded();
     if (creates || (CHANGES_METADATA.test(api) && /rrorCode":0/.test(JSON.stringify(response))))
@@ -64,8 +67,10 @@ export class Settler {
     if (this.deployment.setup.nodeCount > 1) await this.replicated(!CHANGES_ONLY_GROUPS.test(api));
   }
 
-  /** After a restart, the next request of a member has its group's patterns resolved again. */
-  expectPatternRefresh(): void {
+  /** The closed connections have ended their share sessions, whose last writes must not race with the shutdown. */
+  async settleBeforeRestart(): Promise<void> {
+    for (const groupId of this.shareGroupIds) await this.shareSessionReleased(groupId);
+    // After a restart, the next request of a member has its group's patterns resolved again.
     for (const groupId of this.patternsByGroup.keys()) this.patternsByGroup.set(groupId, []);
   }
 
