@@ -138,18 +138,21 @@ function isFurtherRebalance({ difference: { path, kafka, odradek } }: Scene): bo
   return [kafka, odradek].every((it) => it === undefined || typeof it === 'object');
 }
 
-/** Returns whether only members that left have sent heartbeats between a change of topics and the change of a pattern. */
-function hasChangedPatternAfterLeave(scene: Scene): boolean {
+/** Returns whether a pattern has changed while Kafka's refresh was due: after a restart, or a change that only leavers saw. */
+function hasChangedPatternAtRefresh(scene: Scene): boolean {
   const latest = heartbeatsOf(scene).at(-1);
   if (latest === undefined || !changesOnlyPattern(latest)) return false;
-  const changedAt = earlier(scene, 'CreateTopics', 'CreatePartitions', 'DeleteTopics').at(
-    -1,
-  )?.index;
-  const since = heartbeatsOf({
-    ...scene,
-    history: scene.history.filter((it) => it.index > (changedAt ?? Infinity)),
-  });
-  return since.length > 1 && since.slice(0, -1).every(({ after }) => after.epoch === LEAVE_EPOCH);
+  const between = (start = Infinity): Heartbeat[] =>
+    heartbeatsOf({ ...scene, history: scene.history.filter(({ index }) => index > start) }).slice(
+      0,
+      -1,
+    );
+  const isLeave = ({ after }: Heartbeat): boolean => after.epoch === LEAVE_EPOCH;
+  if (scene.restartIndex >= 0 && between(scene.restartIndex).every(isLeave)) return true;
+  const others = between(
+    earlier(scene, 'CreateTopics', 'CreatePartitions', 'DeleteTopics').at(-1)?.index,
+  );
+  return others.length > 0 && others.every(isLeave);
 }
 
 export const CONSUMER_GROUP_DIFFERENCES: readonly Accepted[] = [
@@ -182,7 +185,7 @@ export const CONSUMER_GROUP_DIFFERENCES: readonly Accepted[] = [
   {
     name: 'pattern-after-leave',
     reason:
-      'After a change of topics that only a leaving member has seen, Kafka raises the epoch at the heartbeat that changes a pattern. Odradek raises it when that pattern is resolved.',
+      'After a restart, or a change of topics that only a leaving member has seen, Kafka raises the epoch at the heartbeat that changes a pattern. Odradek raises it when that pattern is resolved.',
     apis: ['ConsumerGroupHeartbeat', 'ConsumerGroupDescribe'],
     paths: [
       'memberEpoch',
@@ -191,7 +194,7 @@ export const CONSUMER_GROUP_DIFFERENCES: readonly Accepted[] = [
       'groups.members.memberEpoch',
     ],
     values: ({ difference: { kafka, odradek } }) => kafka === Number(odradek) + 1,
-    when: hasChangedPatternAfterLeave,
+    when: hasChangedPatternAtRefresh,
     endsSequence: true,
   },
   {
