@@ -8,8 +8,10 @@ import { compareResponses } from './compare.ts';
 import type { Outcome } from './lockstep.ts';
 import type { Step } from './step.ts';
 
-/** The sizes of the groups of repetitions. Two equally likely results then both occur, except once in 65,000 searches. */
-const WAVES = [1, 3, 12];
+/** After this many repetitions of a step, two equally likely results have both occurred, except once in 65,000 searches. */
+const REPETITIONS = 16;
+/** The sizes of the groups of runs. The later ones replace runs that another race has ended before that step. */
+const WAVES = [1, 3, 12, 12, 12, 12, 12];
 /** A busy Kafka can need longer than a ShareFetch waits to load or write the state of its partition. */
 const PATIENT_WAIT_MS = 5000;
 
@@ -44,12 +46,14 @@ export async function withoutRaces(
   const repeated = steps
     .slice(0, first.stepCount)
     .map((step, index) => (index === first.stepCount - 1 ? withPatience(step) : step));
+  let reachedCount = 0;
   for (const length of WAVES) {
-    if (remaining.length === 0) break;
+    if (remaining.length === 0 || reachedCount >= REPETITIONS) break;
     const varies = (outcome: Outcome) => remaining.some((scene) => kafkaVaries(scene, outcome));
     const outcomes = await Promise.all(
       Array.from({ length }, () => runInTime(arena, repeated, varies)),
     );
+    reachedCount += outcomes.filter(({ stepCount }) => stepCount === repeated.length).length;
     remaining = remaining.filter(
       (scene) => !outcomes.some((outcome) => !outcome.isOverdue && kafkaVaries(scene, outcome)),
     );

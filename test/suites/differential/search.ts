@@ -80,7 +80,9 @@ export class Search {
       throw new Error(`${command} repeats it: ${cause.message}`, { cause });
     });
     this.tally(outcome, steps.length);
-    const isKnown = outcome.failures.some((it) => this.failures.has(signatureOf(it)));
+    const isKnown = outcome.failures
+      .map(signatureOf)
+      .some((it) => this.failures.has(it) && !this.races.has(it));
     const failures = isKnown ? outcome.failures : await withoutRaces(arena, steps, outcome);
     if (failures.length === 0) {
       if (outcome.failures.length > 0) increment(this.races, signatureOf(outcome.failures[0]!));

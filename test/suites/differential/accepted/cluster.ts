@@ -21,20 +21,29 @@ function refusesMoreEpochs({ exchange }: Scene): boolean {
   return countIn(exchange.odradek) > countIn(exchange.kafka);
 }
 
-/** Returns whether a group has had only offsets of a transaction that ended before the restart, and no commit or member. */
-function hasOnlyAbortedOffsets(scene: Scene): boolean {
+/** Returns whether a group has had no member, and only offsets that were aborted or deleted before the restart. */
+function hasOnlyRemovedOffsets(scene: Scene): boolean {
   const groupIdsOf = (...apis: ApiName[]): unknown[] =>
     earlier(scene, ...apis)
       .filter(({ kafka }) => [kafka['errorCode'], ...errorsOf(kafka)].includes('NONE'))
       .filter(({ step, index }) => step.api !== 'TxnOffsetCommit' || index < scene.restartIndex)
       .map(({ step }) => step.request['groupId']);
-  const others = groupIdsOf('JoinGroup', 'ConsumerGroupHeartbeat', 'OffsetCommit');
+  const committed = groupIdsOf('OffsetCommit');
+  const emptied = earlier(scene, 'OffsetDelete')
+    .filter(({ kafka, index }) => index < scene.restartIndex && errorsOf(kafka).includes('NONE'))
+    .map(({ step }) => step.request['groupId']);
+  const others = [
+    ...groupIdsOf('JoinGroup', 'ConsumerGroupHeartbeat'),
+    ...committed.filter((it) => !emptied.includes(it)),
+  ];
   const named = [
     ...valuesAt(scene.difference.kafka, 'groupId'),
     ...valuesAt(parent(scene).kafka, 'groupId'),
     ...requested(scene, 'groupId'),
   ];
-  return groupIdsOf('TxnOffsetCommit').some((it) => named.includes(it) && !others.includes(it));
+  return [...groupIdsOf('TxnOffsetCommit'), ...emptied].some(
+    (it) => named.includes(it) && !others.includes(it),
+  );
 }
 
 /** Returns whether a batch that continues a sequence has been refused once, by a leader that may be new. */
@@ -154,7 +163,7 @@ export const CLUSTER_DIFFERENCES: readonly Accepted[] = [
   {
     name: 'group-of-aborted-offsets',
     reason:
-      'After a restart, Odradek has no group for offsets that were all aborted. Kafka keeps it, empty, until its next check for expired offsets.',
+      'After a restart, Odradek has no group for offsets that were all aborted or deleted. Kafka keeps it, empty, until its next check for expired offsets.',
     manual: "A group's only offsets were aborted",
     apis: [
       'TxnOffsetCommit',
@@ -180,7 +189,7 @@ export const CLUSTER_DIFFERENCES: readonly Accepted[] = [
         ['NONE', 'GROUP_ID_NOT_FOUND'],
         ['Empty', 'Dead'],
       ].some((it) => isDeepStrictEqual(it, [kafka, odradek])),
-    when: hasOnlyAbortedOffsets,
+    when: hasOnlyRemovedOffsets,
     endsSequence: true,
   },
 ];

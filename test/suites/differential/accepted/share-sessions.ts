@@ -230,13 +230,14 @@ export const SHARE_SESSION_DIFFERENCES: readonly Accepted[] = [
   },
   {
     name: 'share-topic-recreated',
-    reason: 'Kafka crashes when a share session reads a topic that has been recreated.',
+    reason:
+      "Kafka crashes when a share session reads a topic that has been recreated, unless the new topic's ACLs deny it first.",
     manual: "A share session's topic is recreated",
     apis: ['ShareFetch'],
     paths: ['responses.partitions.errorCode', 'responses'],
     // The crash may come after the response, if another partition has records.
     values: (scene) =>
-      scene.difference.kafka === CRASH
+      scene.difference.kafka === CRASH || scene.difference.kafka === 'TOPIC_AUTHORIZATION_FAILED'
         ? scene.difference.odradek === 'UNKNOWN_TOPIC_OR_PARTITION'
         : surplusPartitions(scene).some((it) => it['errorCode'] === 'UNKNOWN_TOPIC_OR_PARTITION'),
     when: (scene) => {
@@ -291,8 +292,13 @@ export const SHARE_SESSION_DIFFERENCES: readonly Accepted[] = [
       'groups.topics.partitions.startOffset',
       'groups.topics.partitions.lag',
     ],
-    values: (scene) =>
-      areStructs(scene) || (scene.difference.kafka === -1 && isOffset(scene.difference.odradek)),
+    // The release also stores the start offset.
+    values: (scene) => {
+      const { path, kafka, odradek } = scene.difference;
+      const isStored =
+        kafka === -1 || (path.endsWith('startOffset') && Number(kafka) < Number(odradek));
+      return areStructs(scene) || (isStored && isOffset(odradek));
+    },
     when: hasClosedWithoutPartition,
     endsSequence: true,
   },
