@@ -180,7 +180,7 @@ export class PreservingTruncation {
     try {
       store.disk.rename(segment.file.path, path);
     } catch {
-      // Windows refuses to move a file that another program has open, and only a rename within a directory is deferred.
+      // On Windows, a file cannot leave its directory while another program has it open, or while its rename is deferred.
       const partial = path + PARTIAL_SUFFIX;
       runBlocking(store, this.copySlices(segment, 0, partial));
       flushFileSync(store.disk, partial);

@@ -154,7 +154,7 @@ export class DeferringDisk implements Disk {
     const { disk } = this;
     const changes = this.changesOf(from);
     if (changes === null || parentOf(from) !== parentOf(to)) {
-      disk.rename(this.resolve(from), this.resolve(to));
+      disk.rename(this.resolveSettled(from), this.resolveSettled(to));
       return;
     }
     changes.checkWritable();
@@ -324,6 +324,19 @@ export class DeferringDisk implements Disk {
 
   private resolve(path: string): string {
     return this.changesOf(path)?.resolve(path) ?? path;
+  }
+
+  /**
+   * Resolves a path for a move to another directory, which cannot be deferred. Throws as Windows does if a pending change
+   * involves the path. Startup would take a rename whose source has moved away as done, and keep the file that it replaces.
+   */
+  private resolveSettled(path: string): string {
+    const changes = this.changesOf(path);
+    if (changes === null) return path;
+    const home = changes.resolveParents(path);
+    if (!changes.involves(home)) return home;
+    const message = `EBUSY: a rename or removal of ${path} is pending`;
+    throw Object.assign(new Error(message), { code: 'EBUSY' });
   }
 
   /** Opens or creates `path`. If a pending change still occupies that name on disk, the file gets a temporary name. */

@@ -6,7 +6,9 @@ import {
   type DeferringDisk,
   withPendingChanges,
 } from '../../../../src/broker/runtime/disk/deferring-disk.ts';
+import { nameOf } from '../../../../src/broker/runtime/disk/disk-paths.ts';
 import { PendingChanges } from '../../../../src/broker/runtime/disk/pending-changes.ts';
+import { isSharingViolation } from '../../../../src/platform/files/sharing-violation.ts';
 import { mountDisk } from '../../../simulator/restricted-disk.ts';
 import { SimDisk } from '../../../simulator/sim-disk.ts';
 import { changesOf } from '../../log/store.ts';
@@ -37,7 +39,7 @@ function drawOperation(model: Disk, prng: Prng, content: Buffer): (disk: Disk) =
   const [directory, otherDirectory] = [draw(DIRECTORIES), draw(DIRECTORIES)];
   const [path, other] = [`${directory}/${draw(FILES)}`, `${directory}/${draw(FILES)}`];
   if (!model.exists(directory)) return (disk) => disk.makeDirectory(directory);
-  const kind = prng.below(6);
+  const kind = prng.below(7);
   if (kind === 0 && !model.exists(otherDirectory))
     return (disk) => disk.rename(directory, otherDirectory);
   if (kind <= 1 && model.list(directory).length === 0)
@@ -51,7 +53,19 @@ function drawOperation(model: Disk, prng: Prng, content: Buffer): (disk: Disk) =
   }
   if (kind <= 3) return (disk) => disk.remove(path);
   if (kind === 4 && path !== other) return (disk) => disk.rename(path, other);
+  if (kind === 5) return (disk) => move(disk, path, `${ROOT}/${nameOf(other)}`);
   return (disk) => disk.writeFileAtomic(path, content, true);
+}
+
+/** Moves a file to another directory as a truncation does, which copies a file that it cannot rename. */
+function move(disk: Disk, from: string, to: string): void {
+  try {
+    disk.rename(from, to);
+  } catch (error) {
+    if (!isSharingViolation(error)) throw error;
+    disk.writeFileAtomic(to, disk.readFile(from)!, true);
+    disk.remove(from);
+  }
 }
 
 describe('DeferringDisk', () => {
@@ -76,6 +90,18 @@ describe('DeferringDisk', () => {
       expect(physical.exists(JOURNAL)).toBe(false);
     },
   );
+
+  it('DeferringDisk does not restore a replaced file after its replacement has moved to another directory', () => {
+    const physical = newDisk();
+    const path = `${ROOT}/d/a`;
+    physical.makeDirectory(`${ROOT}/d`);
+    physical.writeFileAtomic(path, Buffer.from('damaged'), true);
+    const disk = mountDisk(physical, { heldPaths: new Set([path]) }, new Prng(1), [ROOT]);
+    disk.writeFileAtomic(path, Buffer.from('repaired'), true);
+    move(disk, path, `${ROOT}/aside`);
+    withPendingChanges(physical, [ROOT]).finish();
+    expect(contentsOf(physical)).toEqual([`${ROOT}/aside=repaired`, `${ROOT}/d`]);
+  });
 
   it('DeferringDisk ignores a journal entry that points outside the log directory', () => {
     const disk = newDisk();
