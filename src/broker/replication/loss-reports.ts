@@ -202,10 +202,18 @@ export class LossReports {
     for (const { highWatermark, leaderEpoch } of ends) {
       const offset = highWatermark - 1;
       if (leaderEpoch === partition.leaderEpoch || offset < log.logStartOffset) continue;
-      if (offset < log.logEndOffset && log.epochForOffset(offset) === leaderEpoch) continue;
+      // Compaction can remove the first batches of an epoch, which then begins later in this log than in the leader's.
+      const end = log.epochs.endOffsetFor(leaderEpoch, log.logEndOffset);
+      const hasEpoch = log.epochs.list().some((it) => it.leaderEpoch === leaderEpoch);
+      if (hasEpoch && offset < end.endOffset) continue;
+      const mayBeCompacted =
+        log.config.cleanupCompact &&
+        log.epochForOffset(offset) < leaderEpoch &&
+        log.missing.expected.some((it) => it.startOffset <= offset && offset < it.endOffset);
       const sentence =
         `Broker ${this.node.nodeId} had records of ${log.topic}-${log.partition} after an offset gap, up to offset ${offset}, ` +
-        'that the leader does not have. They may have been acknowledged: read the *.unconfirmed.log files of the ' +
+        `that the leader does not have${mayBeCompacted ? ', perhaps because it has compacted them' : ''}. ` +
+        'They may have been acknowledged: read the *.unconfirmed.log files of the ' +
         `partition in ${log.logDirectory.path} with odradek dump-log.`;
       this.raise(partition, 'gap', 'recordsSetAside', sentence);
     }

@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest';
 import { requestNode } from '../../simulator/request-node.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from '../../simulator/topics.ts';
+import { CLEANING } from './damage/compacted-cluster.ts';
 import { logFilesIn, ReplicaCluster } from './replica-cluster.ts';
 
 const BATCH_BYTES = batchOf(['a']).length;
@@ -199,6 +200,57 @@ it.each([
     expect(findingsAfterRestart()).toEqual([]);
   },
 );
+
+/**
+ * Follower 2 loses `b`, and keeps `c` of the next leader epoch. While it is away, the leader's cleaner removes `c` because of
+ * `d`, which the leader has written in the epoch of `c` or in a later one. Returns the follower's findings.
+ */
+function findingsAfterCompaction(isInSameEpoch: boolean): string[] {
+  const configs = { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0.01' };
+  const cluster = new ReplicaCluster([1, 2], configs, CLEANING);
+  const write = (key: string, value: string): void => cluster.write(1, [{ key, value }]);
+  const beginEpoch = (): void => {
+    cluster.stopCleanly(1);
+    cluster.restart(1);
+    cluster.start().runUntil(() => cluster.replica(1)?.isrCount === 2, 'the full ISR');
+    const election = { electionType: 0, topicPartitions: null, timeoutMs: 5000 };
+    requestNode(cluster, 1, 'ElectLeaders', 2, election);
+    cluster.runUntil(() => cluster.replica(1)!.leader !== null, 'the preferred leader');
+  };
+  write('first', 'a');
+  write('second', 'b');
+  beginEpoch();
+  cluster.log(2).roll(cluster.clock.wallMs);
+  write('key', 'c');
+  cluster.kill(2);
+  const { disk } = cluster.node(2).sim;
+  const [path] = logFilesIn(disk, '/data/t-0');
+  disk.truncate(disk.open(path!, false), batchOf([{ key: 'first', value: 'a' }]).length);
+  if (isInSameEpoch) cluster.write(1, [{ key: 'key', value: 'd' }], 1);
+  cluster.runUntil(() => cluster.replica(1)!.isrCount === 1, 'the shrunk ISR');
+  cluster.stopCleanly(1);
+  cluster.restart(1);
+  cluster.start([1]).runUntil(() => cluster.replica(1)?.leader != null, 'the next epoch');
+  if (!isInSameEpoch) write('key', 'd');
+  cluster.log(1).roll(cluster.clock.wallMs);
+  cluster.runUntil(() => cluster.stored(1) === 'abd', 'the compaction');
+  cluster.restart(2);
+  cluster.start().runUntil(() => cluster.replica(2)?.isrCount === 2, 'the full ISR');
+  expect([cluster.stored(2), cluster.setAside(2)]).toEqual(['abd', 'c']);
+  return findingsOf(cluster, 2);
+}
+
+it('a follower does not report a compacted record after a gap if the leader has a later one of its epoch', () => {
+  expect(findingsAfterCompaction(true)).toEqual([]);
+});
+
+it('a follower does not claim that a record after a gap is lost if compaction has removed its whole epoch', () => {
+  expect(findingsAfterCompaction(false)).toEqual([
+    expect.stringContaining(
+      'offset 2, that the leader does not have, perhaps because it has compacted them',
+    ),
+  ]);
+});
 
 it('routine truncations do not evict committed records from odradek.set.aside.bytes', () => {
   const cluster = committed({ 'odradek.set.aside.bytes': String(3 * BATCH_BYTES) });

@@ -45,6 +45,8 @@ function disks(...logs: string[]): Disks {
   return new Disks(new Map(files), new Map());
 }
 
+const noDisks = (): Disks => disks();
+
 /** Returns a judge that has seen these records sent in order, and acknowledged at consecutive offsets. */
 function judgeOf(ids: string, rules: Omit<JudgedTopic, 'name'> = {}) {
   const clock = { nowMs: 1000 };
@@ -148,7 +150,7 @@ describe('the judge', () => {
   it('convicts an alarm without a loss, also if an earlier loss has been dealt with', () => {
     const { judge } = judgeOf('abc');
     const raise = (cause: string) => () =>
-      judge.findings.onRaised(1, { cause, sentence: `${cause} in t-0`, topic: 't' });
+      judge.findings.onRaised(1, { cause, sentence: `${cause} in t-0`, topic: 't' }, noDisks);
     judge.onFault(disks('abc', 'abc'), disks('a', 'abc'));
     for (const cause of ['recordsMissing', 'recordsSetAside'])
       expect(raise(cause)).toThrow('has lost nothing');
@@ -166,11 +168,35 @@ describe('the judge', () => {
     const { findings } = judgeOf('ab').judge;
     const raise = (offset: number) => () => {
       const sentence = `records of t-0 after an offset gap, up to offset ${offset}`;
-      findings.onRaised(1, { cause: 'recordsSetAside', sentence, topic: 't' });
+      findings.onRaised(1, { cause: 'recordsSetAside', sentence, topic: 't' }, noDisks);
     };
     findings.beforeFault(disks('abc', 'ab'));
     expect(raise(1)).toThrow('has lost nothing');
     expect(raise(2)).not.toThrow();
+  });
+
+  it('allows the report of a record after a gap only if compaction has kept it from returning', () => {
+    const { findings } = judgeOf('abc').judge;
+    const raise = (offset: number, log: string) => () => {
+      const sentence = `records of t-0 after an offset gap, up to offset ${offset}, that it has compacted: ${log}`;
+      const finding = { cause: 'recordsSetAside', sentence, topic: 't' };
+      findings.onRaised(1, finding, () => disks(log, 'a_c'));
+    };
+    expect(raise(1, 'abc')).toThrow('has lost nothing');
+    expect(raise(1, 'a')).toThrow('has lost nothing');
+    expect(raise(1, 'a_c')).not.toThrow();
+  });
+
+  it('allows the report of a wiped node only once its peers are wiped too, even if their records had expired', () => {
+    const { findings } = judgeOf('').judge;
+    const raise = () =>
+      findings.onRaised(1, { cause: 'recordsMissing', sentence: 't-0', topic: 't' }, noDisks);
+    findings.onFault(disks('a', 'a'), disks('', 'a'), 1);
+    expect(raise).toThrow('has lost nothing');
+    findings.onFault(disks('a', 'a'), disks('a', ''), 2);
+    expect(raise).toThrow('has lost nothing');
+    findings.onFault(disks('', ''), disks('', ''), 2);
+    expect(raise).not.toThrow();
   });
 
   it.each([
@@ -181,7 +207,7 @@ describe('the judge', () => {
     const recover = () => judge.findings.onWhole(() => disks('a', 'a'));
     judge.onFault(disks('abc', 'abc'), disks('a', witness));
     expect(recover).toThrow('no finding reports the loss of b at 1');
-    judge.findings.onRaised(2, { cause: 'recordsMissing', sentence: 't-0', topic: 't' });
+    judge.findings.onRaised(2, { cause: 'recordsMissing', sentence: 't-0', topic: 't' }, noDisks);
     expect(recover).not.toThrow();
   });
 

@@ -232,7 +232,8 @@ export class Stage extends Choices {
       });
       this.judge.transactions.onLogged(message);
       for (const finding of sim.broker.findings.values())
-        if (finding.sentence === message) this.judge.findings.onRaised(nodeId, finding);
+        if (finding.sentence === message)
+          this.judge.findings.onRaised(nodeId, finding, () => this.readDisks());
       for (const situation of situationsIn(message)) this.logged.add(situation);
     }
     if (sim.broker.image.metadataOffset > this.metadataOffset) this.onCommitted(sim.broker.image);

@@ -106,12 +106,15 @@ export class Findings {
   }
 
   /** Takes a finding that a node has just raised. */
-  onRaised(nodeId: number, finding: Finding): void {
+  onRaised(nodeId: number, finding: Finding, readDisks: () => Disks): void {
     const { cause, sentence, topic } = finding;
     if (!JUDGED_CAUSES.includes(cause) || this.knownSentences.has(sentence)) return;
     if (cause === 'recordsSetAside') this.knownSentences.add(sentence);
     const name = new RegExp(`${topic ?? '\\w+'}-\\d+`).exec(sentence)![0];
-    if (!this.isFounded(nodeId, name, finding))
+    if (
+      !this.isFounded(nodeId, name, finding) &&
+      !isCompactedAway(nodeId, name, sentence, readDisks)
+    )
       throw new Violation(name, `has lost nothing, but node ${nodeId} reports: ${sentence}`);
     // A finding about damage ends with its repair, and says nothing about a loss.
     if (cause !== 'recordsDamaged') this.reported.add(name);
@@ -157,10 +160,36 @@ export class Findings {
         ([copy, id]) =>
           copy.nodeId !== nodeId && copy.endOffset > 0 && !this.ledgers.get(`${id} 0`)?.isDeleted,
       );
+    // Retention can empty the peer's log before the peer is wiped too. The offsets are then assigned again, as reported.
+    const isEmptiedAfter = (index: number): boolean =>
+      this.replacements
+        .slice(index + 1)
+        .some(
+          (it) =>
+            it.nodeId !== nodeId && it.disks.of(name).copies.every((copy) => copy.endOffset === 0),
+        );
     return this.replacements.some(
-      (it) => it.nodeId === nodeId && (topic === undefined || !hasPeerRecords(it.disks.of(name))),
+      (it, index) =>
+        it.nodeId === nodeId &&
+        (topic === undefined || !hasPeerRecords(it.disks.of(name)) || isEmptiedAfter(index)),
     );
   }
+}
+
+/** A follower with a gap "reports `recordsSetAside` if its last record does not return", as a compacted one does not. */
+function isCompactedAway(
+  nodeId: number,
+  name: string,
+  sentence: string,
+  readDisks: () => Disks,
+): boolean {
+  const match = /after an offset gap, up to offset (\d+), .* has compacted/.exec(sentence);
+  if (match === null) return false;
+  const offset = Number(match[1]);
+  const { copies } = readDisks().of(name);
+  return copies.some(
+    (it) => it.nodeId === nodeId && offset < it.endOffset && !it.records.has(offset),
+  );
 }
 
 /** Returns whether the node has a later batch, or a checkpoint of a later high watermark. */
