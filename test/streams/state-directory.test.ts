@@ -72,3 +72,14 @@ it('the LMDB file stays if its import fails', () => {
   expect(() => state.takeLmdbFile(failing)).toThrow('the disk is full');
   expect(listing('.')).toEqual(['data.mdb', 'tasks']);
 });
+
+it('a removed run frees its descriptor once, and a late read reaches no other file', () => {
+  const file = state.open('0_0').create(1);
+  const [closeSync, readSync] = [vi.spyOn(fs, 'closeSync'), vi.spyOn(fs, 'readSync')];
+  readSync.mockReturnValue(0);
+  syncBuiltinESMExports();
+  file.remove();
+  state.close();
+  file.read(0, 1);
+  expect([closeSync.mock.calls.length, readSync.mock.calls[0]![0]]).toEqual([1, -1]);
+});

@@ -2,6 +2,8 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { MemoryDisk } from '../../src/broker/runtime/disk/memory-disk.ts';
+import { findShortFile } from '../../src/broker/storage/saved-snapshot.ts';
 import { writeSnapshot } from '../../src/testing/snapshot-writer.ts';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 
@@ -41,4 +43,19 @@ it("the manifest is written first and meta.properties last, and each broker's fo
   await writeSnapshot(directory, files.toReversed());
   expect(order).toEqual(names);
   expect(readFileSync(join(directory, 'broker-1/.gitignore'), 'utf8')).toBe('!*\n');
+});
+
+it('partitions whose names differ only in case are saved, unless one would overwrite the other', async () => {
+  const [probe, directory] = [temporaryDirectory(), temporaryDirectory()];
+  for (const name of ['a', 'A']) writeFileSync(join(probe, name), '');
+  const files = [fileOf('t-0/0.log', 'a'), fileOf('T-0/0.log', 'b')];
+  const outcome = await writeSnapshot(directory, files).then(() => 'saved', String);
+  expect(outcome).toContain(readdirSync(probe).length === 2 ? 'saved' : 'differ only in case');
+});
+
+it('a corrupt manifest does not keep a broker from its directory', () => {
+  const disk = new MemoryDisk();
+  disk.makeDirectory('/data');
+  disk.writeFileAtomic('/data/odradek-snapshot.json', Buffer.from('{"files":['), true);
+  expect(findShortFile(disk, '/data')).toBeNull();
 });

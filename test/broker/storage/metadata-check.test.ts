@@ -197,6 +197,13 @@ it.each<[string, string, Files, recoveryPoints: string, boolean]>([
   expect(isMetadataRemoved(disk, '/data')).toBe(false);
 });
 
+it('a repair reports a loss that only the epoch of the last fsync shows', () => {
+  const disk = diskWith('0 1 2', {});
+  writeFlushedEnd(disk, DIRECTORY, { endOffset: 2, epoch: 2 }, true);
+  const check = checkMetadata(disk, '/data', false)!;
+  expect(dropsOf(check, [])).toMatchObject([{ startOffset: check.end.endOffset }]);
+});
+
 it('an offline repair changes nothing if no metadata would be left', () => {
   const changes = changesOf(diskWith('2 3', { brokenSnapshot: 2 }), (disk) =>
     expect(() => repairFiles(disk, '/data')).toThrow('has no sound snapshot'),

@@ -76,6 +76,10 @@ describe('among other users', () => {
       makeDirectory(dirname(path), 0o777);
       refused.push(path);
     }
+    const [stoppedCa, closed] = [new TemporaryCa('ca'), new Confinement(new MemoryFiles())];
+    refused.push(stoppedCa.caFile, closed.write('key', 'old'), closed.write('key', 'new'));
+    stoppedCa.remove();
+    closed.close();
     await nextCheck();
     expect([restored, released, ...refused].filter(fs.existsSync)).toEqual([restored]);
     expect(modeOf(dirname(restored))).toBe(0o700);
@@ -84,9 +88,11 @@ describe('among other users', () => {
   it("another user's directory is not private, and neither is a file", () => {
     fs.writeFileSync(join(top, 'file'), '', { mode: 0o600 });
     expect([top, join(top, 'file'), join(top, 'absent')].filter(isPrivate)).toEqual([top]);
+    const own = privatePath('brokers');
     const getuid = vi.spyOn(process, 'getuid').mockReturnValue(fs.statSync(top).uid + 1);
     onTestFinished(() => getuid.mockRestore());
     expect(isPrivate(top)).toBe(false);
+    expect(privatePath('brokers')).not.toBe(own);
   });
 
   it.each([...TAKEOVERS.entries()])('no command uses the taken directory %i', (_, takeOver) => {
@@ -125,6 +131,18 @@ it('the removal of a temporary directory spares its neighbours, also after a fai
   confinement.close();
   expect(paths.map(fs.existsSync)).toEqual([false, false, true]);
   expect(fs.readdirSync(top).sort()).toEqual(['notes.txt', basename(dirname(otherCa.caFile))]);
+});
+
+it('Ctrl-C removes a temporary directory, which may hold a copy of a topic', async () => {
+  const exit = vi.spyOn(process, 'exit').mockImplementation(((code: number) => {
+    process.listeners('exit').at(-1)!(code);
+  }) as never);
+  onTestFinished(() => exit.mockRestore());
+  await withTemporaryDirectory(async (directory) => {
+    fs.writeFileSync(join(directory, 'records'), '');
+    process.listeners('SIGINT').at(-1)!('SIGINT');
+    expect([exit.mock.calls, fs.readdirSync(top)]).toEqual([[[130]], []]);
+  });
 });
 
 it('only the entry of a broker that has exited is removed', () => {

@@ -167,8 +167,9 @@ it('a repair changes nothing beside a running broker, and clears the note of a k
   expect(readFileSync(segment(4, root))).toEqual(sim.disk.readFile(segment(4)));
   await repair();
   const next = await lockDirectories([root]);
+  const { note } = next;
   next.release();
-  expect(next.note).toBe('');
+  expect(note).toBe('');
 });
 
 it.each([0, 3, 4, 7, 9, 11])(

@@ -17,6 +17,7 @@ it.each<[string, Docker, string]>([
   ['exec kafka true', { stopped: REAL }, "may hold real Kafka's data"],
   ['--keep kafka down -v', {}, 'would delete the data of the real broker'],
   ['down -v', { dotEnv: 'ODRADEK_KEEP=db,kafka' }, 'would delete the data of the real broker'],
+  ['up', { lacksImage: true }, 'the Docker daemon has no image ours'],
   ['--file - down -v', {}, '--file - is not supported'],
 ])('odradek compose %s with %j does not run Compose', async (line, docker, reason) => {
   expect(await compose(line, docker)).toMatchObject({
@@ -29,6 +30,7 @@ it.each<[string, Docker, string[], number]>([
   ['up -d', { stopped: OURS }, ['up -d'], 0],
   ['logs', { stopped: REAL }, ['logs'], 0],
   ['down', {}, ['down'], 0],
+  ['start', { stopped: OURS, lacksImage: true }, ['start'], 0],
   ['down -v db', {}, ['config --quiet db', 'down -v db'], 0],
   ['down -v', { isFileInvalid: true }, ['config --quiet'], 15],
   ['down', { isFileInvalid: true, dotEnv: 'COMPOSE_PROJECT_NAME=real' }, ['config --quiet'], 15],

@@ -14,6 +14,7 @@ export type Docker = {
   readonly stopped?: string;
   readonly isFileInvalid?: boolean;
   readonly dotEnv?: string;
+  readonly lacksImage?: boolean;
   readonly isPodman?: boolean;
   readonly services?: object;
   /** The targets of the bind mounts of each container. */
@@ -81,7 +82,9 @@ export async function compose(line: string, docker: Docker = {}): Promise<Outcom
   const execFile = (_: string, args: string[], __: object, done: (...all: unknown[]) => void) => {
     if (/^(?:stop|rm)$/.test(args[0]!)) outcome.commands.push(`docker ${args.join(' ')}`);
     done(
-      docker.isPodman && args[0] === 'version' ? new Error('template') : null,
+      (docker.isPodman && args[0] === 'version') || (docker.lacksImage && args[0] === 'image')
+        ? new Error('failed')
+        : null,
       answerTo(
         args,
         outcome.generated && docker.later ? { ...docker, stopped: docker.later } : docker,

@@ -107,7 +107,7 @@ export const DELETING_AREAS: readonly Area[] = [
       'broker/recorder/recorder.ts': 'keepAsBefore',
     },
     tests: testsOf(
-      'testing/(snapshot|hosted/hosted-snapshots)',
+      'testing/(snapshot|test-recording|hosted/hosted-snapshots)',
       'cli/start/snapshot',
       'broker/recorder/(recording-file|size-limit|empty-recording)',
     ),
@@ -150,7 +150,7 @@ export const DELETING_AREAS: readonly Area[] = [
     },
     tests: testsOf(
       'streams/(storage-engine|state-directory|local-state)',
-      'connect/(worker/tasks/offsets|connectors/sinks/storage)',
+      'connect/(worker/tasks/offsets|connectors/sinks/hdfs-store)',
       '(testing/tiered-storage|broker/tiering/directory-backend)',
       '(start/stored-certificate|cli/install/(install\\.|jar-directory))',
     ),

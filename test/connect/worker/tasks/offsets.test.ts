@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { flatToJson, parseFlat } from '../../../../src/connect/data/positions.ts';
@@ -69,11 +69,18 @@ describe('the standalone offsets file', () => {
     [Buffer.from('aced00057372', 'hex'), 'a Java worker wrote it'],
     [Buffer.from('{"a":1}'), 'expected an array'],
     [Buffer.from('[{"key":'), 'JSON'],
+    [Buffer.from('[{"key":["a"],"value":{}},{"key":["b"]}]'), 'expected an array'],
   ])('an offsets file with unrecognized contents is not overwritten: %#', async (bytes, reason) => {
     const path = temporaryFile();
     writeFileSync(path, bytes);
     await expect(FileOffsetStore.open(path)).rejects.toThrow(reason);
     expect(readFileSync(path)).toEqual(bytes);
+  });
+
+  it('an offsets file that cannot be read is not overwritten', async () => {
+    const path = temporaryFile();
+    symlinkSync(path, path, 'file');
+    await expect(FileOffsetStore.open(path)).rejects.toThrow('cannot use the offsets file');
   });
 });
 
