@@ -1,7 +1,8 @@
 /** Tests which files the object store in a directory changes. */
 import * as fs from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
-import { beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { DirectoryBackend } from '../../../src/broker/runtime/tiering/directory-backend.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 
@@ -56,4 +57,16 @@ it('a missing root, as of a volume that is not mounted, is an error and not an e
   const unowned = new DirectoryBackend(join(top, 'tier'), false, new AbortController().signal);
   await expect(unowned.check()).rejects.toThrow('ENOENT');
   expect(listing()).toEqual([]);
+});
+
+it('each directory of a new root is fsynced in its parent', async () => {
+  const open = vi.spyOn(fs.promises, 'open');
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    open.mockRestore();
+    syncBuiltinESMExports();
+  });
+  await new DirectoryBackend(join(top, 'a', 'b'), true, new AbortController().signal).check();
+  const parents = process.platform === 'win32' ? [] : [join(top, 'a'), top];
+  expect(open.mock.calls.flat()).toEqual(parents);
 });

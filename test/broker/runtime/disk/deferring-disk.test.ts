@@ -270,3 +270,14 @@ it("behind a link, a journal removes only a log's files", () => {
     names.slice(1).map((it) => ({ kind: 'remove', path: `${ROOT}/d/${it}` })),
   );
 });
+
+it('a pending removal ends if its file disappears by itself', () => {
+  const physical = newDisk();
+  physical.writeFileAtomic(`${ROOT}/a`, Buffer.of(), true);
+  const heldPaths = new Set([`${ROOT}/a`]);
+  const disk = mountDisk(physical, { heldPaths }, new Prng(1), [ROOT]);
+  disk.remove(`${ROOT}/a`);
+  physical.remove(`${ROOT}/a`);
+  disk.finish();
+  expect(physical.list(ROOT)).toEqual([]);
+});

@@ -125,3 +125,10 @@ it("an owner resumes after another connector's files, and overwrites none", asyn
   await expect(rotate(store)).rejects.toThrow('has files beyond offset 0');
   expect([store.nextOffset, hdfs.contentsBelow('/topic')]).toEqual([1, ['earlier']]);
 });
+
+it('a new owner neither fails nor brings back a directory that a user has deleted', async () => {
+  const hdfs = new MemoryHdfs();
+  await rotate(await hdfs.open());
+  await hdfs.remove('/topic/day');
+  expect([(await hdfs.open()).nextOffset, hdfs.entries.has('/topic/day')]).toEqual([2, false]);
+});
