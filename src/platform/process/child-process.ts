@@ -27,24 +27,47 @@ export const SCRIPT_VARIABLE = 'npm_lifecycle_script';
 const BUILT_IN = `assoc break call cd chdir cls color copy date del dir echo erase exit for ftype if md mkdir mklink move
   path pause popd prompt pushd rd rem ren rename rmdir set start time title type ver verify vol`;
 
+type Spawners = Pick<typeof Node, 'spawn' | 'spawnSync'>;
 type CrossSpawn = typeof Node.spawn & {
   readonly sync: typeof Node.spawnSync;
-  _parse(program: string, args: Words, options: object): { readonly file?: string };
+  _parse(program: string, args: Words, options: object): ParsedCommand;
+};
+type ParsedCommand = {
+  readonly command: string;
+  readonly args: Words;
+  readonly options: object;
+  readonly file?: string;
 };
 
 /**
- * Returns cross-spawn, unless the program does not exist. It would pass such a name to `cmd.exe`, which can take
- * `npm test` for a command line, and guess from the exit code. Node's own functions report ENOENT instead.
+ * Returns cross-spawn's functions, unless the program does not exist. It would pass such a name to `cmd.exe`, which can
+ * take `npm test` for a command line, and guess from the exit code. Node's own functions report ENOENT instead.
  */
-function scriptRunnerFor(program: string, options: object): CrossSpawn | undefined {
+function scriptSpawners(node: Spawners, program: string, options: object): Spawners {
   const runner = loadPackage('cross-spawn') as CrossSpawn;
-  const exists =
-    BUILT_IN.split(/\s+/).includes(program.toLowerCase()) ||
-    runner._parse(program, [], options).file !== undefined;
+  if (runner._parse(program, [], options).file !== undefined)
+    return { spawn: runner, spawnSync: runner.sync };
+  if (BUILT_IN.split(/\s+/).includes(program.toLowerCase()))
+    return { spawn: forBuiltIn(runner, node.spawn), spawnSync: forBuiltIn(runner, node.spawnSync) };
   // Node refuses the name of a batch file with EINVAL before it looks for the file.
-  if (!exists && /\.(cmd|bat)$/i.test(program))
+  if (/\.(cmd|bat)$/i.test(program))
     throw Object.assign(new Error(`spawn ${program} ENOENT`), { code: 'ENOENT' });
-  return exists ? runner : undefined;
+  return node;
+}
+
+/**
+ * Takes only the escaping of the arguments from cross-spawn. It would report a built-in command's exit code 1 as ENOENT,
+ * and it quotes the name, after which `cmd.exe` looks for a file.
+ */
+function forBuiltIn<Spawn extends (program: string, args: Words, options: object) => unknown>(
+  runner: CrossSpawn,
+  spawn: Spawn,
+): Spawn {
+  return ((program, args, options) => {
+    const parsed = runner._parse(program, args, options);
+    const line = parsed.args.at(-1)!.replace(`""${program}"`, `"${program}`);
+    return spawn(parsed.command, [...parsed.args.slice(0, -1), line], parsed.options);
+  }) as Spawn;
 }
 
 /** `node:child_process` is loaded on first use, because most startups do not need it. */
@@ -54,11 +77,11 @@ function prepare<Base extends Pick<Node.SpawnOptions, 'env'>>(
 ) {
   const options = { ...given, env: withoutScript(given.env) };
   const node = loadPackage('node:child_process') as typeof Node;
-  const scripts =
-    IS_WINDOWS && mayBeScript === true ? scriptRunnerFor(program, options) : undefined;
+  const { spawn, spawnSync } =
+    IS_WINDOWS && mayBeScript === true ? scriptSpawners(node, program, options) : node;
   return {
-    spawn: scripts ?? node.spawn,
-    spawnSync: scripts?.sync ?? node.spawnSync,
+    spawn,
+    spawnSync,
     execFile: node.execFile,
     options: { ...options, windowsHide: isUsersCommand !== true },
   };

@@ -44,6 +44,11 @@ it('a hidden run has full write access to its output, as Git Bash requires', asy
   expect([status, file.close()]).toEqual([0, ['written']]);
 });
 
+it("exit code 1 of a command that cmd.exe has built in is the command's own", async () => {
+  const command = [process.platform === 'win32' ? 'type' : 'cat', 'no-such-file'];
+  expect(await runInForeground(command, process.env, { output: 'none' })).toBe(1);
+});
+
 it('a time limit ends the tests behind a script', async () => {
   const directory = temporaryDirectory();
   const started = join(directory, 'started.json');
