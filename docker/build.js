@@ -126,7 +126,7 @@ function install(packed, architecture) {
   return npmComponent(inPackage('')).version;
 }
 
-/** Writes the NOTICE, and the bill of materials of the installed packages. describe.js adds those of the base image. */
+/** Writes the notices, and the bill of materials of the installed packages. describe.js adds those of the base image. */
 function writeNotices(prefix, odradek) {
   const installed = readdirSync(prefix, { recursive: true })
     .filter((path) =>
@@ -135,6 +135,7 @@ function writeNotices(prefix, odradek) {
     .map((path) => npmComponent(join(prefix, path, '..')));
   const directory = join(prefix, 'share', 'doc', 'odradek');
   cpSync(join(odradek, 'NOTICE'), join(directory, 'NOTICE'));
+  cpSync(join(root, 'config/release/addon-libraries.txt'), join(directory, 'addon-libraries.txt'));
   const bill = billOfMaterials('odradek-image', [...packedComponents(odradek), ...installed]);
   writeFileSync(join(directory, BILL_FILE), bill);
 }

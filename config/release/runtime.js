@@ -40,6 +40,7 @@ export async function buildRuntime(platform, packedFile, work) {
     `Odradek ${version} (Apache-2.0)\n\n${readFileSync(join(root, 'LICENSE'), 'utf8')}`,
     `Node.js ${platform.nodeVersion} (MIT)\n\n${nodeLicense}`,
     ...installed.map(licenseEntry),
+    readFileSync(join(root, 'config/release/addon-libraries.txt'), 'utf8'),
     readFileSync(join(directory, 'dist/bundle/LICENSES.txt'), 'utf8'),
   ];
   return {

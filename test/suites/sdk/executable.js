@@ -46,6 +46,7 @@ export const executableCases = {
     for (const name of ['Odradek', 'Node.js', 'lz4-napi', '@node-rs/crc32', 'fastify']) {
       assert.match(text, new RegExp(`^${name} \\d[\\w.-]+ \\(.+\\)\n\n\\s*\\S`, 'm'), name);
     }
+    assert.match(text, /^lz4_flex\n +Copyright/m);
     if (process.platform === 'linux') assert.match(text, /^@koromix\/koffi-.+\n\nMIT License/m);
   },
 
