@@ -104,7 +104,7 @@ function install(packed, architecture) {
   ]);
   const inPackage = (path) => join(prefix, 'lib', 'node_modules', 'odradek', path);
   // npm's link in bin/ would search the PATH for Node. root/usr/local/bin/odradek uses a fixed path instead.
-  const unused = ['dist/types', 'docker', 'docs'];
+  const unused = ['dist/types', 'docker', 'docs', 'config/deploy', 'src', 'test'];
   const zstd = 'node_modules/@bokuweb/zstd-wasm';
   unused.push(`${zstd}/dist/esm`, `${zstd}/dist/web`);
   cpSync(join(root, 'config/build/licenses/@bokuweb+zstd-wasm.txt'), inPackage(`${zstd}/LICENSE`));

@@ -13,8 +13,12 @@ import { ZipFile } from 'yazl';
  */
 
 export const root = fileURLToPath(new URL('../..', import.meta.url));
-/** @type {string} */
-export const version = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).version;
+/**
+ * The links are missing until the project has a public repository.
+ * @type {{ version: string, license: string, keywords: string[], homepage?: string, bugs?: string, repository?: { url: string } }}
+ */
+export const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+export const { version } = manifest;
 
 /** The timestamp of all zip entries, so that the same input produces the same archive. */
 const ZIP_TIME = new Date(2020, 0, 1);

@@ -15,7 +15,7 @@ import { hostPlatform, nodeFileName } from './platforms.js';
 
 /** Files that the command never loads: type declarations, documents, and the zstd package's builds for other loaders. */
 const UNUSED =
-  /\.d\.[cm]?ts$|\.md$|^docs\/|^package-lock\.json$|^node_modules\/(@bokuweb\/zstd-wasm\/dist\/(esm|web)\/|\.)/;
+  /\.d\.[cm]?ts$|\.md$|^(docs|src|test|config\/deploy)\/|^package-lock\.json$|^node_modules\/(@bokuweb\/zstd-wasm\/dist\/(esm|web)\/|\.)/;
 /** The Linux files need glibc, but koffi's package also has a binary for musl. */
 const MUSL = /\/musl_\w+\//;
 

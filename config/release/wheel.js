@@ -1,10 +1,22 @@
 // Builds the Python wheel of one platform: src/sdk/python, with Node and the npm package as plain files. A wheel is a
 // zip file with four metadata files, so a Python build backend would only add a toolchain to the release.
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { below, pythonVersion, readTree, root, sha256, textEntry, writeZip } from './files.js';
+import {
+  below,
+  manifest,
+  pythonVersion,
+  readTree,
+  root,
+  sha256,
+  textEntry,
+  writeZip,
+} from './files.js';
 import { notice, writeBill } from './notices.js';
 
 /** @import { Runtime } from './runtime.js' */
+
+const JAVASCRIPT_ONLY = ['vitest', 'jest'];
 
 /**
  * Resolves to the name of the file that it has written to `out`.
@@ -38,6 +50,14 @@ export async function buildWheel({ platform, node, app, licenses, components }, 
   return file;
 }
 
+function projectUrls() {
+  const { homepage, bugs, repository } = manifest;
+  const source = repository?.url.replace(/^git\+|\.git$/g, '');
+  return Object.entries({ Documentation: homepage, Source: source, Issues: bugs })
+    .filter(([, url]) => url !== undefined)
+    .map(([label, url]) => `Project-URL: ${label}, ${url}`);
+}
+
 /** @param {string} tag */
 function metadata(tag) {
   return [
@@ -46,11 +66,19 @@ function metadata(tag) {
       'Name: odradek',
       `Version: ${pythonVersion()}`,
       'Summary: An Apache-Kafka-compatible broker for tests, with a pytest plug-in',
+      `Keywords: ${[...manifest.keywords.filter((it) => !JAVASCRIPT_ONLY.includes(it)), 'pytest']}`,
+      ...projectUrls(),
+      `License-Expression: ${manifest.license}`,
       'License-File: LICENSES.txt',
       'License-File: NOTICE',
       'Classifier: Framework :: Pytest',
+      'Classifier: Programming Language :: Python :: 3',
+      'Classifier: Topic :: Software Development :: Testing',
       'Classifier: Typing :: Typed',
       'Requires-Python: >=3.10',
+      'Description-Content-Type: text/markdown',
+      '',
+      readFileSync(join(root, 'src/sdk/python/README.md'), 'utf8').trimEnd(),
     ]),
     textEntry('WHEEL', [
       'Wheel-Version: 1.0',

@@ -154,17 +154,18 @@ it('the index, docs/README.md, links to every page', () => {
   expect(listed.filter((page) => !isLinked(page))).toEqual([]);
 });
 
-it("the README's links lead to files of the npm package", () => {
+it('the npm package has every page, and every file that a link in the package leads to', () => {
   const { files } = JSON.parse(textOf('package.json')) as { files: string[] };
-  const patterns = ['LICENSE', ...files].map(
+  const patterns = ['LICENSE', 'README.md', ...files].map(
     (it) => new RegExp(`^${it.replaceAll('**/', '(.+/)?').replaceAll('*', '[^/]+')}(/|$)`),
   );
-  const targets = [...textOf('README.md').matchAll(/\]\((?!https?:)([^)#]+)/g)].map(
-    ([, it]) => it!,
-  );
-  expect(
-    [...targets, ...pages.slice(1)].filter((path) => !patterns.some((it) => it.test(path))),
-  ).toEqual([]);
+  const reached = new Set(pages);
+  for (const page of reached) {
+    const text = page.endsWith('.md') ? textOf(page).replace(/`[^`\n]*`/g, '') : '';
+    for (const [target] of text.matchAll(/(?<=\]\()(?!https?:)[^)#\s]+/g))
+      reached.add(posix.join(posix.dirname(page), target));
+  }
+  expect([...reached].filter((path) => !patterns.some((it) => it.test(path)))).toEqual([]);
 });
 
 it("the users' pages describe the present, and name only commits that were measured", () => {

@@ -8,6 +8,7 @@ import { checkoutCases } from './checkout.js';
 import { installingCases } from './installing.js';
 import { newerNodeCases } from './newer-node.js';
 import { npmVersionCases } from './npm-versions.js';
+import { packedManualCases } from './packed-manual.js';
 import { options } from './project.js';
 import { publishingCases } from './publishing.js';
 import { runnerCases } from './runners.js';
@@ -21,6 +22,7 @@ const cases = [
   ...runnerCases,
   ...newerNodeCases,
   ...installingCases,
+  ...packedManualCases,
   ...npmVersionCases,
   ...runtimeCases,
   ...checkoutCases,
