@@ -43,9 +43,8 @@ jobs:
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
-      - name: Check that the tag is the package's version
-        if: github.ref_type == 'tag'
-        run: test "$GITHUB_REF_NAME" = "v$(node -p "require('./package.json').version")"
+      - name: Check the commit's repository, version and Node
+        run: node config/release/check-commit.js
       - run: npm run release -- --platform all --out "$RUNNER_TEMP/release"
       - name: Check that the release reports its commit
         run: test "$("$RUNNER_TEMP/release/odradek-"*-linux-x64 --version 2>&1 >/dev/null)" = "commit $(git rev-parse HEAD)"

@@ -1,9 +1,10 @@
-// Provides the Node project's own build for a platform. It is downloaded through npm, so that a release needs no other
-// download site, and is accepted only if it has the pinned checksum.
+// Provides the Node project's own build for a platform. It is downloaded through npm where a package has it, and is
+// accepted only if it has the pinned checksum.
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { run, sha256 } from './files.js';
+import { run, sha256, writeTree } from './files.js';
+import { downloadFromSite } from './node-site.js';
 import { nodeFileName } from './platforms.js';
 
 /** @import { Platform } from './platforms.js' */
@@ -19,11 +20,11 @@ export async function nodeBuild(platform, version = platform.nodeVersion) {
   const checksum = platform.nodeSha256[version];
   if (checksum === undefined) {
     throw new Error(
-      `${platform.name} has no build of Node ${version}: build this executable on Linux`,
+      `${platform.name} has no build of Node ${version}: build this platform's files on Linux`,
     );
   }
   const directory = join(cache, `${platform.nodePackage}-${version}`);
-  if (!existsSync(directory)) await download(`${platform.nodePackage}@${version}`, directory);
+  if (!existsSync(directory)) await download(platform, version, directory);
   const path = join(directory, 'bin', nodeFileName(platform));
   const content = readFileSync(path);
   if (sha256(content) !== checksum) {
@@ -33,15 +34,21 @@ export async function nodeBuild(platform, version = platform.nodeVersion) {
 }
 
 /**
- * @param {string} spec The npm package, with its version.
+ * @param {Platform} platform
+ * @param {string} version
  * @param {string} directory
  */
-async function download(spec, directory) {
+async function download(platform, version, directory) {
   mkdirSync(cache, { recursive: true });
   const work = mkdtempSync(`${directory}.`);
   try {
-    const archive = await run('npm', ['pack', '--loglevel=error', spec], work);
-    await run('tar', ['xzf', archive.trim(), '--exclude=include', '--exclude=share'], work);
+    if (platform.isNodeFromSite) {
+      writeTree(join(work, 'package'), await downloadFromSite(platform, version));
+    } else {
+      const spec = `${platform.nodePackage}@${version}`;
+      const archive = await run('npm', ['pack', '--loglevel=error', spec], work);
+      await run('tar', ['xzf', archive.trim(), '--exclude=include', '--exclude=share'], work);
+    }
     // Another release may have completed the same download meanwhile.
     if (!existsSync(directory)) renameSync(join(work, 'package'), directory);
   } finally {
