@@ -13,7 +13,7 @@ env:
   GH_REPO: ${{ github.repository }}
 
 jobs:
-  # Only this job may request the OIDC identity that npm trusts. NPM_TOKEN is for the first release.
+  # Only this job may request the OIDC identity that npm trusts. NPM_TOKEN serves until a trusted publisher has worked.
   npm:
     runs-on: ubuntu-24.04
     timeout-minutes: 15
@@ -33,9 +33,7 @@ jobs:
       - run: gh release download "$GITHUB_REF_NAME" --dir release --pattern '*.tgz' --pattern SHA256SUMS
         env:
           GH_TOKEN: ${{ github.token }}
-      - run: |
-          node config/release/publish/main.js npm --release release --to https://registry.npmjs.org/ \
-            --project-url "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" >>"$GITHUB_STEP_SUMMARY"
+      - run: node config/release/publish/main.js npm --release release --to https://registry.npmjs.org/ >>"$GITHUB_STEP_SUMMARY"
         env:
           NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
 
@@ -88,7 +86,7 @@ jobs:
             "$STAGING/manual/upload/defaultRepository/$GROUP?publishing_type=automatic"
         env:
           STAGING: https://ossrh-staging-api.central.sonatype.com
-          GROUP: ${{ vars.MAVEN_GROUP }}
+          GROUP: odradek
           MAVEN_USERNAME: ${{ secrets.MAVEN_USERNAME }}
           MAVEN_PASSWORD: ${{ secrets.MAVEN_PASSWORD }}
           MAVEN_GPG_KEY: ${{ secrets.MAVEN_GPG_KEY }}
@@ -111,7 +109,8 @@ jobs:
         name: Push the image, and the Helm chart that uses it
         run: |
           version=${GITHUB_REF_NAME#v}
-          image=ghcr.io/${GITHUB_REPOSITORY,,}
+          # Odradek recognizes its own image by this name, whatever the repository is called.
+          image=ghcr.io/${GITHUB_REPOSITORY_OWNER,,}/odradek
           tags=(--tag "$image:$version")
           if [[ $version != *-* ]]; then tags+=(--tag "$image:latest"); fi
           docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"

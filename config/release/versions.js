@@ -12,7 +12,11 @@ const MANUAL = ['docs', 'docker']
       (path) => `${folder}/${path.replaceAll('\\', '/')}`,
     ),
   )
-  .filter((path) => /\.md$|\/pom\.xml$/.test(path) && path !== 'docs/operating/upgrading.md')
+  .filter(
+    (path) =>
+      /\.md$|\/(?:pom\.xml|go\.mod|example\.yml)$/.test(path) &&
+      path !== 'docs/operating/upgrading.md',
+  )
   .concat('README.md');
 
 /** Each place is a pattern for the text before the version, and optionally for the text after it. */

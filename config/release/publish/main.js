@@ -17,7 +17,7 @@ import { stagePackage } from './npm.js';
 
 const USAGE = `usage: node config/release/publish/main.js REGISTRY --release DIR --to URL [options]
 
-  npm     needs npm 11.15, --project-url URL, and a trusted publisher's identity or NPM_TOKEN
+  npm     needs npm 11.15, and a trusted publisher's identity or NPM_TOKEN
   pypi    needs twine, TWINE_USERNAME and TWINE_PASSWORD
   maven   needs --group ID, --project-url URL, MAVEN_USERNAME, MAVEN_PASSWORD, MAVEN_GPG_KEY and MAVEN_GPG_PASSPHRASE
   go      needs --repository HOST/PATH, the import path of the Git repository at --to`;
@@ -88,7 +88,7 @@ async function publishWheels({ find, option, work }) {
 
 /**
  * Pushes the tag `odradektest/vVERSION`, at which Go looks for the module `REPOSITORY/odradektest`. The tag has a commit
- * of its own with the released archive: `go get` needs the repository's host in the module's path, which the sources lack.
+ * of its own with the released archive, because the sources are in a folder that is not named after the module.
  * @param {Publication} publication
  */
 async function publishGoModule({ find, option, work }) {

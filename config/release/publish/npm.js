@@ -1,6 +1,6 @@
 // Stages the npm package, which becomes public when the owner approves it. A token may not publish directly, and a trusted
 // publisher cannot create a package, but both may stage. npm tries the workflow's OIDC identity first, and then the token.
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { run, version } from '../files.js';
 
@@ -9,7 +9,6 @@ export async function stagePackage({ find, option, work }) {
   const registry = new URL(option('to').replace(/\/?$/, '/'));
   await run('tar', ['xzf', ...find(/\.tgz$/)], work);
   const directory = join(work, 'package');
-  addRepository(join(directory, 'package.json'), option('project-url'));
   const npmrc = join(work, 'npmrc');
   // npm replaces the variable, so the token is never written to disk.
   const token = `//${registry.host}${registry.pathname}:_authToken=\${NPM_TOKEN}\n`;
@@ -19,15 +18,4 @@ export async function stagePackage({ find, option, work }) {
   const output = await run('npm', ['stage', 'publish', '--ignore-scripts', ...args], directory);
   const { stageId = 'ID (see npm stage list)' } = JSON.parse(output).odradek;
   console.log(`to publish it, run: npm stage approve ${stageId}`);
-}
-
-/**
- * The registry accepts provenance only if `repository` names the repository of the workflow, which the sources lack.
- * @param {string} path
- * @param {string} projectUrl
- */
-function addRepository(path, projectUrl) {
-  const manifest = JSON.parse(readFileSync(path, 'utf8'));
-  manifest.repository = { type: 'git', url: `git+${projectUrl}.git` };
-  writeFileSync(path, `${JSON.stringify(manifest, null, 2)}\n`);
 }

@@ -40,15 +40,22 @@ describe('the files that repeat the version', () => {
 
   it('are reported when package.json changes, and one command rewrites them all', () => {
     const paths = [
-      ...['src/base/version.ts', 'package-lock.json', 'config/deploy/helm/odradek/Chart.yaml'],
-      ...[
-        'README.md',
-        'docs/installing.md',
-        'docs/operating/service.md',
-        'docs/examples/quarkus/pom.xml',
-      ],
+      'src/base/version.ts',
+      'package-lock.json',
+      'config/deploy/helm/odradek/Chart.yaml',
+      'docs/installing.md',
+      'docs/operating/service.md',
+      'docs/examples/quarkus/pom.xml',
     ];
-    for (const path of [...paths, SCRIPT, 'config/release/files.js', 'docker/README.md'])
+    // The README of a published project installs by name.
+    if (readFileSync(join(root, 'README.md'), 'utf8').includes(version)) paths.push('README.md');
+    for (const path of [
+      ...paths,
+      SCRIPT,
+      'config/release/files.js',
+      'README.md',
+      'docker/README.md',
+    ])
       cpSync(join(root, path), join(directory, path));
     symlinkSync(join(root, 'node_modules'), join(directory, 'node_modules'), 'junction');
     writeFileSync(join(directory, 'package.json'), '{"type":"module","version":"77.1.0-beta.12"}');

@@ -15,21 +15,25 @@ import { freePort } from '../../support/free-port.js';
 import { temporaryDirectory } from '../../support/run.js';
 import { installFromCondaForge } from '../connect/servers/install.js';
 import { passedTests, QUICK_JVM } from '../sdk/maven.js';
-import { copyOf, edit, run } from './project.js';
-import {
-  destination,
-  PASSWORD,
-  PROJECT_URL,
-  publish,
-  USER,
-  withMavenRepository,
-} from './registries.js';
+import { copyOf, run } from './project.js';
+import { publishedText } from './published.js';
+import { destination, PASSWORD, publish, USER, withMavenRepository } from './registries.js';
 
 /** A group of its own keeps the jars apart from those in the developer's local repository. */
 const GROUP = `odradek-${randomUUID()}`;
+const PROJECT_URL = 'https://example.invalid/odradek';
 const LOCAL = join(homedir(), '.m2/repository');
 /** With five platforms, two releases then fit into Central's monthly allowance. */
 const JAR_BYTES_MAX = 7_500_000;
+
+/** Returns a published file with the rehearsal's group in place of the one that the workflow uploads, and with this platform. */
+function rehearsed(path) {
+  const [, group] = /^ +GROUP: (\S+)$/m.exec(publishedText('.github/workflows/publish.yml'));
+  return publishedText(path)
+    .replaceAll(`<groupId>${group}<`, `<groupId>${GROUP}<`)
+    .replaceAll(`"${group}:`, `"${GROUP}:`)
+    .replaceAll('linux-x64', hostPlatform().name);
+}
 
 const ownNodeArtifact = () => `odradek-node-${hostPlatform().name}`;
 /** An empty cache makes the library unpack Node from the class path. */
@@ -97,11 +101,13 @@ async function checkSignatures(files, verify) {
 async function testWithMaven(url) {
   const cwd = copyOf('docs/examples/spring-boot');
   const repository = `<repository><id>release</id><url>${url}</url></repository>`;
-  const classifier = `<classifier>${hostPlatform().name}</classifier>`;
-  edit(join(cwd, 'pom.xml'), (pom) =>
-    pom
-      .replace('<groupId>odradek</groupId>', `<groupId>${GROUP}</groupId>${classifier}`)
-      .replace('<build>', `<repositories>${repository}</repositories><build>`),
+  const pom = rehearsed('docs/examples/spring-boot/pom.xml');
+  const [dependency] = /<dependency>.*?<\/dependency>/s.exec(rehearsed('docs/installing.md'));
+  const compact = (xml) => xml.replace(/\$\{odradek\.version\}/, version).replace(/\s/g, '');
+  assert.ok(compact(pom).includes(compact(dependency)), `the example lacks ${dependency}`);
+  writeFileSync(
+    join(cwd, 'pom.xml'),
+    pom.replace('<build>', `<repositories>${repository}</repositories><build>`),
   );
   const test = ['test', '-Dtest=WithoutContainerTest'];
   passedTests(await mvn(cwd, test));
@@ -126,9 +132,10 @@ async function testWithMaven(url) {
 /** Gradle evaluates the profiles of a POM differently. */
 async function startWithGradle(url) {
   const cwd = temporaryDirectory('project');
+  const [, dependency] = /`testImplementation(\(".+?"\))`/.exec(rehearsed('docs/installing.md'));
   const build = `plugins { id 'application' }
     repositories { maven { url = '${url}' } }
-    dependencies { implementation '${GROUP}:odradek-junit:${version}:${hostPlatform().name}' }
+    dependencies { implementation${dependency} }
     application { mainClass = 'Main' }`;
   const main = `public class Main {
     public static void main(String[] args) {

@@ -1,24 +1,23 @@
 // Rehearses a release: the publish script uploads the release files to registries on 127.0.0.1. Each case then installs
-// Odradek by name, outside the checkout, and runs the first test of the manual.
+// Odradek by name, outside the checkout, as the published manual says, and runs that manual's first test.
 
 import assert from 'node:assert/strict';
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { version } from '../../../config/release/files.js';
+import { manifest, version } from '../../../config/release/files.js';
 import { hostPlatform } from '../../../config/release/platforms.js';
 import { pathWithNpm } from '../../support/kept-packages.js';
-import { Child } from '../../support/process/child.js';
 import { root, temporaryDirectory } from '../../support/run.js';
 import { samplesOf } from '../sdk/workspace.js';
-import { copyOf, edit, releaseFiles, run } from './project.js';
+import { copyOf, releaseFiles, run } from './project.js';
+import { installCommand, publishedText } from './published.js';
 import { rehearseMaven } from './publishing-jars.js';
+import { followQuickStart } from './quick-start.js';
 import {
   destination,
   PASSWORD,
-  PROJECT_URL,
   publish,
-  REPOSITORY,
   USER,
   withMavenRepository,
   withNpmRegistry,
@@ -29,7 +28,7 @@ import {
 /** Stages the package with a token and as a trusted publisher, and approves it as the script tells the owner to. */
 function stageAndApprove(registry, token, PATH) {
   return withNpmStaging(registry, token, async (url, trusted) => {
-    const args = [...(await destination('npm', url)), `--project-url=${PROJECT_URL}`];
+    const args = await destination('npm', url);
     assert.match(await publish(args, { PATH, NPM_TOKEN: 'wrong' }, 1), /E401/);
     // GitHub passes a missing secret as an empty string.
     assert.match(await publish(args, { PATH, NPM_TOKEN: '' }, 1), /ENEEDAUTH/);
@@ -44,15 +43,15 @@ function stageAndApprove(registry, token, PATH) {
   });
 }
 
-/** The published package must be the release's, with only the repository added. */
-async function checkPublishedPackage(installed) {
+/** The published package must be the release's. It has a project of its own, because running Odradek adds a code cache. */
+async function checkPublishedPackage(env) {
+  const cwd = temporaryDirectory('project');
+  writeFileSync(join(cwd, 'package.json'), '{ "private": true }\n');
+  await run('npm', installCommand('npm install').slice(1), { cwd, env });
+  const installed = join(cwd, 'node_modules/odradek');
   const released = temporaryDirectory('released');
   const packed = join(await releaseFiles(), `odradek-${version}.tgz`);
   await run('tar', ['xzf', packed, '--strip-components=1'], { cwd: released });
-  const manifestOf = (it) => JSON.parse(readFileSync(join(it, 'package.json'), 'utf8'));
-  const repository = { type: 'git', url: `git+https://${REPOSITORY}` };
-  assert.deepEqual(manifestOf(installed), { ...manifestOf(released), repository });
-  cpSync(join(installed, 'package.json'), join(released, 'package.json'));
   await run('diff', ['--recursive', '--brief', released, installed]);
 }
 
@@ -60,34 +59,14 @@ function rehearseNpm() {
   return withNpmRegistry(async (url, token) => {
     const PATH = await pathWithNpm(12);
     await stageAndApprove(url, token, PATH);
-    const cwd = temporaryDirectory('project');
     const env = { PATH, npm_config_registry: url, npm_config_cache: temporaryDirectory('cache') };
-    writeFileSync(join(cwd, 'package.json'), '{ "private": true }\n');
+    await checkPublishedPackage(env);
+    const cwd = await followQuickStart(env);
     writeFileSync(join(cwd, 'retry.test.mjs'), samplesOf('README.md', 'js')[0]);
-    await run('npm', ['install', '--save-dev', 'odradek', 'kafkajs'], { cwd, env });
-    await checkPublishedPackage(join(cwd, 'node_modules/odradek'));
-    await startWithNpx({ cwd, env });
     assert.match(await run('node', ['--test', 'retry.test.mjs'], { cwd }), /\bpass 1\n/);
+    const example = 'node_modules/odradek/docs/examples/node-test/orders.test.js';
+    assert.match(await run('node', [example], { cwd }), /\bfail 0\n/);
   });
-}
-
-async function startWithNpx({ cwd, env }) {
-  const inherited = Object.entries(process.env).filter(([name]) => !name.startsWith('npm_'));
-  const child = new Child('npx', ['odradek', 'start', '--port=0', '--with-stdin'], {
-    cwd,
-    env: { ...Object.fromEntries(inherited), ...env },
-    stdio: ['pipe', 'pipe', 'inherit'],
-  });
-  try {
-    const [servers] = await child.serving();
-    assert.match(child.output, /^odradek: serving on /);
-    const odradek = (...args) => run('npx', ['odradek', ...args, '-b', servers], { cwd, env });
-    await odradek('produce', 'orders', '-z', 'lz4', 'one pizza');
-    assert.match(await odradek('consume', 'orders', '--from-beginning', '--exit'), /^one pizza$/m);
-  } finally {
-    child.child.stdin.end();
-  }
-  assert.equal(await child.ended, 0);
 }
 
 async function rehearsePip() {
@@ -101,26 +80,45 @@ async function rehearsePip() {
     const PATH = `${bin}${delimiter}${process.env['PATH']}`;
     const env = { PATH, TWINE_USERNAME: USER, TWINE_PASSWORD: PASSWORD };
     await publish(await destination('pypi', url), env);
-    await install('--isolated', '--no-cache-dir', `--index-url=${url}/simple/`, 'odradek');
+    const [, , name] = installCommand('pip install');
+    await install('--isolated', '--no-cache-dir', `--index-url=${url}/simple/`, name);
   });
+  await checkPythonPage(bin);
   writeFileSync(join(cwd, 'test_orders.py'), samplesOf('docs/testing/python.md', 'python')[0]);
-  assert.match(await run(join(bin, 'pytest'), ['test_orders.py'], { cwd }), /\b1 passed/);
+  writeFileSync(join(cwd, 'test_page.py'), samplesOf('src/sdk/python/README.md', 'python')[0]);
+  assert.match(await run(join(bin, 'pytest'), [], { cwd }), /\b2 passed/);
+}
+
+/** Checks the fields from which PyPI makes the project's page. */
+async function checkPythonPage(bin) {
+  const check = `${join(bin, 'twine')} check --strict *.whl`;
+  await run('sh', ['-c', check], { cwd: await releaseFiles() });
+  const program =
+    "import importlib.metadata as m, json; print(json.dumps(m.metadata('odradek').json))";
+  const page = JSON.parse(await run(join(bin, 'python'), ['-c', program]));
+  assert.equal(page.license_expression, 'Apache-2.0');
+  assert.match(page.keywords.join(), /kafka.*pytest/);
+  const links = (page.project_url ?? []).map((it) => it.split(', ')[1]);
+  const { homepage, bugs } = manifest;
+  assert.deepEqual(links, homepage ? [homepage, bugs.replace(/\/issues$/, ''), bugs] : []);
 }
 
 async function rehearseGo() {
   const bare = temporaryDirectory('repository');
   await run('git', ['init', '--quiet', '--bare', bare]);
   const url = pathToFileURL(bare).href;
-  await publish([...(await destination('go', url)), `--repository=${REPOSITORY}`]);
+  const [, , module] = installCommand('go get');
+  const repository = module.replace(/\/odradektest$/, '');
+  await publish([...(await destination('go', url)), `--repository=${repository}`]);
   // A module proxy does the same: it downloads the tag from the repository, and serves its download cache.
-  const module = `${REPOSITORY}/odradektest`;
   const proxy = temporaryDirectory('proxy');
-  const common = { GONOSUMDB: REPOSITORY, GOFLAGS: '-modcacherw -buildvcs=false' };
+  const common = { GONOSUMDB: repository, GOFLAGS: '-modcacherw -buildvcs=false' };
   const git = { GIT_CONFIG_GLOBAL: join(proxy, 'gitconfig') };
+  // Git reads the local repository in place of the real one, and may not use the network.
   const settings = [
     '[protocol]\nallow = never',
     '[protocol "file"]\nallow = always',
-    `[url "${url}"]\ninsteadOf = ${PROJECT_URL}`,
+    `[url "${url}"]\ninsteadOf = https://${repository}`,
   ];
   writeFileSync(git.GIT_CONFIG_GLOBAL, settings.join('\n'));
   await run('go', ['mod', 'download', `${module}@v${version}`], {
@@ -129,12 +127,9 @@ async function rehearseGo() {
   });
 
   const cwd = copyOf('docs/examples/go');
-  const unpublished = 'odradek/odradektest';
-  await run('go', ['mod', 'edit', `-droprequire=${unpublished}`, `-dropreplace=${unpublished}`], {
-    cwd,
-  });
-  for (const name of ['main_test.go', 'orders_test.go'])
-    edit(join(cwd, name), (code) => code.replace(unpublished, module));
+  for (const name of ['go.mod', 'main_test.go', 'orders_test.go'])
+    writeFileSync(join(cwd, name), publishedText(`docs/examples/go/${name}`));
+  await run('go', ['mod', 'edit', `-droprequire=${module}`], { cwd });
   // An empty module cache keeps an earlier rehearsal of the same version out. The usual cache provides franz-go.
   await run('go', ['mod', 'download'], { cwd });
   const caches = [proxy, (await run('go', ['env', 'GOMODCACHE'])).trim()];
@@ -145,6 +140,10 @@ async function rehearseGo() {
     ODRADEK_CACHE: temporaryDirectory('cache'),
   };
   assert.ok((await run('go', ['get', module], { cwd, env })).includes(`${module} v${version}`));
+  // The example's own go.mod names the version, and says how to get its checksum.
+  writeFileSync(join(cwd, 'go.mod'), publishedText('docs/examples/go/go.mod'));
+  cpSync(join(root, 'docs/examples/go/go.sum'), join(cwd, 'go.sum'));
+  await run('go', ['mod', 'download', module], { cwd, env });
   assert.match(await run('go', ['test', '-v', '-trimpath'], { cwd, env }), /^--- PASS/m);
 }
 
@@ -165,7 +164,7 @@ async function checkRefusals() {
 }
 
 export const publishingCases = [
-  ['npm', 'npx odradek start and a first test', rehearseNpm],
+  ['npm', "the README's quick start and test", rehearseNpm],
   ['PyPI', 'pip install and a first test', rehearsePip],
   ['Maven', 'signed jars and a first test', rehearseMaven],
   ['Go', 'go get and a first test', rehearseGo],

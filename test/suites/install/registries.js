@@ -16,9 +16,6 @@ import { releaseFiles, run } from './project.js';
 
 export const USER = 'owner';
 export const PASSWORD = 'only-for-this-rehearsal';
-/** The domain is reserved, and Git's settings replace it with a local path. */
-export const REPOSITORY = 'example.invalid/odradek.git';
-export const PROJECT_URL = 'https://example.invalid/odradek';
 const START_TIMEOUT_MS = 120_000;
 
 /** Resolves to the arguments that the publish script needs for every registry. */

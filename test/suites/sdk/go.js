@@ -9,11 +9,15 @@ import { samplesOf, untilStopped } from './workspace.js';
 /** The user's project, which the third case creates and the later ones use. */
 let cwd;
 
-/** Unpacks the released module into the folder `odradektest` of a project, and makes the project use it. */
+/**
+ * Unpacks the released module into the folder `odradektest` of a project, and makes the project use it. The project keeps
+ * its import path, which differs in the examples of releases that were not published.
+ */
 export async function installModule(workspace, project) {
   const archive = join(workspace.release, `odradektest-${workspace.version}.tar.gz`);
   await workspace.run('tar', ['-xzf', archive], { cwd: project });
-  const replace = '-replace=odradek/odradektest=./odradektest';
+  const [path] = /\S+\/odradektest(?= v)/.exec(readFileSync(join(project, 'go.mod'), 'utf8'));
+  const replace = `-replace=${path}=./odradektest`;
   await workspace.run('go', ['mod', 'edit', replace], { cwd: project });
 }
 

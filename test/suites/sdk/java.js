@@ -4,7 +4,7 @@ import { cpSync, readdirSync, truncateSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { root } from '../../../config/release/files.js';
 import { temporaryDirectory } from '../../support/run.js';
-import { installJar, maven, passedTests, platformJar } from './maven.js';
+import { installJars, maven, passedTests, platformJar } from './maven.js';
 import { samplesOf, untilStopped } from './workspace.js';
 
 const FOLDERS = ['docs/examples/spring-boot', 'test/suites/sdk/java'];
@@ -18,7 +18,7 @@ function project(workspace) {
     for (const code of samplesOf('docs/testing/java.md', 'java')) {
       writeFileSync(join(cwd, 'src/test/java', `${/^class (\w+)/m.exec(code)[1]}.java`), code);
     }
-    await installJar(workspace, 'odradek-junit', platformJar(workspace));
+    await installJars(workspace, cwd);
     const mvn = (args, exitCode) => maven(workspace, args, { cwd, exitCode });
     await mvn(['test-compile']);
     return { classes: join(cwd, 'target/test-classes'), mvn };
@@ -120,7 +120,8 @@ export const javaCases = {
 
 export const longJavaCases = {
   async 'the Quarkus example'(workspace) {
-    await installJar(workspace, 'odradek-junit', platformJar(workspace));
-    return passedTests(await maven(workspace, ['test'], { cwd: workspace.copy(QUARKUS) }));
+    const cwd = workspace.copy(QUARKUS);
+    await installJars(workspace, cwd);
+    return passedTests(await maven(workspace, ['test'], { cwd }));
   },
 };

@@ -1,7 +1,7 @@
 // Maven for the Java cases, with the jars of the release in its local repository.
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import { rmSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 
@@ -25,16 +25,34 @@ export function maven(workspace, args, options) {
   return workspace.run('mvn', [...common, ...args], { env: QUICK_JVM, ...options });
 }
 
-/** Installs a jar as the manual says, once. It is removed at exit. */
-export function installJar(workspace, artifactId, file) {
-  if (!installations.has(artifactId)) {
-    const installed = join(homedir(), '.m2/repository/odradek', artifactId, VERSION);
-    process.once('exit', () => rmSync(installed, { recursive: true, force: true }));
-    const coordinates = ['-DgroupId=odradek', `-DartifactId=${artifactId}`, `-Dversion=${VERSION}`];
-    const args = [`-Dfile=${file}`, ...coordinates, '-Dpackaging=jar', '-DgeneratePom'];
-    installations.set(artifactId, maven(workspace, ['install:install-file', ...args]));
+/** Installs the jars that the project in `cwd` names, under the coordinates that it uses. */
+export async function installJars(workspace, cwd) {
+  const jars = { 'odradek-junit': platformJar(workspace), 'odradek-spring': springJar(workspace) };
+  const pom = readFileSync(join(cwd, 'pom.xml'), 'utf8');
+  for (const [dependency] of pom.matchAll(/<dependency>.*?<\/dependency>/gs)) {
+    const [groupId, artifactId, classifier = ''] = ['groupId', 'artifactId', 'classifier'].map(
+      (tag) => new RegExp(`<${tag}>(.*)</${tag}>`).exec(dependency)?.[1],
+    );
+    if (artifactId in jars)
+      await installJar(workspace, { groupId, artifactId, classifier, file: jars[artifactId] });
   }
-  return installations.get(artifactId);
+}
+
+/** Installs a jar as the manual says, once. It is removed at exit. */
+function installJar(workspace, jar) {
+  const args = Object.entries({ ...jar, version: VERSION, packaging: 'jar' })
+    .filter(([, value]) => value !== '')
+    .map(([name, value]) => `-D${name}=${value}`);
+  const key = args.join();
+  if (!installations.has(key)) {
+    const group = join(homedir(), '.m2/repository', ...jar.groupId.split('.'));
+    const installed = join(group, jar.artifactId, VERSION);
+    process.once('exit', () => rmSync(installed, { recursive: true, force: true }));
+    // Two classifiers of an artifact share its POM and its metadata, so the installations take turns.
+    const install = () => maven(workspace, ['install:install-file', ...args, '-DgeneratePom']);
+    installations.set(key, Promise.all(installations.values()).then(install));
+  }
+  return installations.get(key);
 }
 
 /** Returns the number of tests in Surefire's summary. Throws unless there were some, and all have passed. */

@@ -6,7 +6,7 @@ import { basename, delimiter, join } from 'node:path';
 import { root } from '../../../config/release/files.js';
 import { freePorts } from '../../support/free-port.js';
 import { installFromCondaForge } from '../connect/servers/install.js';
-import { installJar, maven, passedTests, platformJar, QUICK_JVM, springJar } from './maven.js';
+import { installJars, maven, passedTests, platformJar, QUICK_JVM, springJar } from './maven.js';
 
 /** The version of docs/examples/spring-boot, whose downloads the short form shares. */
 export const BOOT = '3.5.16';
@@ -42,8 +42,7 @@ async function testEnvironment() {
 }
 
 export async function mavenIn(workspace, cwd, args) {
-  await installJar(workspace, 'odradek-junit', platformJar(workspace));
-  await installJar(workspace, 'odradek-spring', springJar(workspace));
+  await installJars(workspace, cwd);
   return maven(workspace, args, { cwd, env: await testEnvironment() });
 }
 
