@@ -1,8 +1,8 @@
 // Signs the jars and deploys them, with the sources and the Javadoc that Maven Central requires. The jar of a platform
 // becomes a classifier of odradek-junit. Central limits a publisher's volume, so Node moves from that jar into an artifact
 // with Node's version, which only the first release with that version uploads.
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { copyFileSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { run, textEntry, version } from '../files.js';
 import { copyProject, splitPlatformJar, writeJar } from '../jars.js';
 import { PLATFORMS } from '../platforms.js';
@@ -23,8 +23,16 @@ export async function publishJars({ find, option, work }) {
   const [url, group, projectUrl] = [option('to'), option('group'), option('project-url')];
   const deployment = { url, group, projectUrl, work };
   const jars = find(/\.jar$/);
-  /** @type {(ending: string) => string} */
-  const jarOf = (ending) => String(find(new RegExp(`-${ending}\\.jar$`))[0]);
+  /**
+   * Returns a copy, because Maven writes a signature beside each file, and a rehearsal's must not end up in the release.
+   * @type {(ending: string) => string}
+   */
+  const jarOf = (ending) => {
+    const jar = String(find(new RegExp(`-${ending}\\.jar$`))[0]);
+    const copy = join(work, basename(jar));
+    copyFileSync(jar, copy);
+    return copy;
+  };
   const platforms = PLATFORMS.filter(({ name }) => jars.some((it) => it.endsWith(`-${name}.jar`)));
   /** @type {Artifact[]} */
   const artifacts = [];

@@ -15,7 +15,7 @@ import { freePort } from '../../support/free-port.js';
 import { temporaryDirectory } from '../../support/run.js';
 import { installFromCondaForge } from '../connect/servers/install.js';
 import { passedTests, QUICK_JVM } from '../sdk/maven.js';
-import { copyOf, run } from './project.js';
+import { copyOf, releaseFiles, run } from './project.js';
 import { publishedText } from './published.js';
 import { destination, PASSWORD, publish, USER, withMavenRepository } from './registries.js';
 
@@ -53,6 +53,8 @@ export async function rehearseMaven() {
       assert.equal(files.size, 0);
       await publishJars(url, key);
       await checkSignatures(files, verify);
+      // The release workflow attaches every file of this directory to the draft.
+      assert.doesNotMatch(readdirSync(await releaseFiles()).join(), /\.asc\b/);
       const first = new Map(files);
       await publishJars(url, key);
       for (const [path, content] of files) {
