@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { ConfigSource } from '../../../../src/protocol/config/config-source.ts';
 import type { ApiName } from '../../../simulator/messages.ts';
 import { isMessage, valuesAt } from '../step.ts';
-import { type Accepted, earlier, parent, requested, type Scene } from './entry.ts';
+import { type Accepted, type Exchange, earlier, parent, requested, type Scene } from './entry.ts';
 import { BATCHES } from './records.ts';
 
 const EPOCH_ERRORS = ['FENCED_LEADER_EPOCH', 'UNKNOWN_LEADER_EPOCH'];
@@ -21,6 +21,25 @@ function refusesMoreEpochs({ exchange }: Scene): boolean {
   return countIn(exchange.odradek) > countIn(exchange.kafka);
 }
 
+/** Returns the commits for a topic that was deleted after them, and before the restart. */
+function commitsOfDeletedTopics(scene: Scene): Exchange[] {
+  return earlier(scene, 'DeleteTopics')
+    .filter(({ index }) => index < scene.restartIndex)
+    .flatMap(({ kafka, index }) => {
+      const names = valuesAt(kafka, 'responses')
+        .filter((it) => valuesAt(it, 'errorCode').includes('NONE'))
+        .flatMap((it) => valuesAt(it, 'name'))
+        .flatMap((name) => [name, `$id:${name}`]);
+      return earlier(scene, 'OffsetCommit').filter(
+        (commit) =>
+          commit.index < index &&
+          ['topics.name', 'topics.topicId']
+            .flatMap((path) => valuesAt(commit.step.request, path))
+            .some((it) => names.includes(it)),
+      );
+    });
+}
+
 /** Returns whether a group has had no member, and only offsets that were aborted or deleted before the restart. */
 function hasOnlyRemovedOffsets(scene: Scene): boolean {
   const groupIdsOf = (...apis: ApiName[]): unknown[] =>
@@ -31,6 +50,7 @@ function hasOnlyRemovedOffsets(scene: Scene): boolean {
   const committed = groupIdsOf('OffsetCommit');
   const emptied = earlier(scene, 'OffsetDelete')
     .filter(({ kafka, index }) => index < scene.restartIndex && errorsOf(kafka).includes('NONE'))
+    .concat(commitsOfDeletedTopics(scene))
     .map(({ step }) => step.request['groupId']);
   const others = [
     ...groupIdsOf('JoinGroup', 'ConsumerGroupHeartbeat'),

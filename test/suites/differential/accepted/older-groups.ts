@@ -47,7 +47,7 @@ function isMissingOn(side: 'kafka' | 'odradek', { difference }: Scene): boolean 
 /** Returns whether a member has been given an id, and has not joined with it. */
 function hasAbandonedId(scene: Scene): boolean {
   const joins = earlierInGroup(scene, 'JoinGroup').map(({ kafka }) => kafka);
-  const joined = [...joins.filter(({ errorCode }) => errorCode === 'NONE'), scene.exchange.kafka];
+  const joined = [...joins, scene.exchange.kafka].filter(({ errorCode }) => errorCode === 'NONE');
   return joins.some(
     ({ errorCode, memberId }) =>
       errorCode === 'MEMBER_ID_REQUIRED' && !joined.some((it) => it['memberId'] === memberId),
@@ -61,7 +61,7 @@ function isNewOnKafka(scene: Scene): boolean {
     return kafka === 1 && Number(odradek) > 1 && Number(odradek) < scene.history.length;
   if (path === 'groups.protocolType')
     return kafka === '' && (odradek === 'consumer' || odradek === 'connect');
-  // Odradek's rebalance still waits for the member that was about to join.
+  // Odradek still waits for the member that was about to join, or starts a rebalance for it.
   if (path === 'outcome')
     return odradek === NO_RESPONSE && kafka === 'response' && hasAbandonedId(scene);
   return kafka === 'UNKNOWN_MEMBER_ID' && odradek === 'NONE';

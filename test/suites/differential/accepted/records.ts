@@ -108,7 +108,48 @@ function followsDivergence(scene: Scene): boolean {
   });
 }
 
+/** Returns the names of the partitions in a Fetch response that pass a test. */
+function partitionsOf(response: Message, test: (partition: Message) => boolean): string[] {
+  return (valuesAt(response, 'responses') as Message[]).flatMap((topic) =>
+    (valuesAt(topic, 'partitions') as Message[])
+      .filter(test)
+      .map((it) => `${topic['topic']} ${topic['topicId']} ${it['partitionIndex']}`),
+  );
+}
+
+/** Returns whether only Odradek has spent a session's byte limit on a partition that has had an error. */
+function prefersFailedPartition(scene: Scene): boolean {
+  const hasRecords = (it: Message): boolean => valuesAt(it, 'records').length > 0;
+  const kafka = partitionsOf(scene.exchange.kafka, hasRecords);
+  const odradek = partitionsOf(scene.exchange.odradek, hasRecords);
+  const failed = earlier(scene, 'Fetch').flatMap((it) =>
+    partitionsOf(it.kafka, ({ errorCode }) => errorCode !== 'NONE'),
+  );
+  return (
+    requested(scene, 'sessionId').includes('$F.id') &&
+    kafka.some((it) => !odradek.includes(it)) &&
+    odradek.some((it) => !kafka.includes(it) && failed.includes(it))
+  );
+}
+
 export const RECORD_DIFFERENCES: readonly Accepted[] = [
+  {
+    name: 'session-order-after-error',
+    reason:
+      'Kafka puts a partition with an error last in a new session, and Odradek keeps the order of the request. Both then serve the partitions in turn.',
+    manual: 'A fetch session begins with an error for one partition',
+    apis: ['Fetch'],
+    paths: [
+      'responses',
+      'responses.partitions',
+      'responses.partitions.records',
+      'responses.partitions.abortedTransactions',
+    ],
+    values: ({ difference: { kafka, odradek } }) =>
+      [kafka, odradek].includes(undefined) && isMessage(kafka ?? odradek),
+    when: prefersFailedPartition,
+    endsSequence: true,
+  },
   {
     name: 'fetch-over-a-segment-roll',
     reason:

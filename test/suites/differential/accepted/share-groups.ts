@@ -2,7 +2,15 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Message } from '../../../support/tcp-client.ts';
 import { valuesAt } from '../step.ts';
-import { type Accepted, type Exchange, earlier, parent, requested, type Scene } from './entry.ts';
+import {
+  type Accepted,
+  type Exchange,
+  earlier,
+  isSurplusCopy,
+  parent,
+  requested,
+  type Scene,
+} from './entry.ts';
 import { lowWatermarks } from './records.ts';
 import { SHARE_ASSIGNMENT_DIFFERENCES } from './share-assignments.ts';
 import {
@@ -113,6 +121,18 @@ const GROUP_DIFFERENCES: readonly Accepted[] = [
         ),
       );
       return new Set(keys).size < keys.length;
+    },
+  },
+  {
+    name: 'share-delete-offsets-repeated-topic',
+    reason:
+      'Kafka repeats its error for a topic that the request repeats. Clients keep the topics in a set.',
+    apis: ['DeleteShareGroupOffsets'],
+    paths: ['responses'],
+    values: (scene) => isSurplusCopy(scene, 'kafka'),
+    when: (scene) => {
+      const names = requested(scene, 'topics.topicName');
+      return new Set(names).size < names.length;
     },
   },
   {

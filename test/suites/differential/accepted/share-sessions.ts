@@ -147,6 +147,12 @@ function acknowledgesAbortedRecord(scene: Scene): boolean {
   );
 }
 
+function hasNothingInFlight({ exchange }: Scene): boolean {
+  return ['errorMessage', 'acknowledgeErrorMessage']
+    .flatMap((field) => valuesAt(exchange.odradek, `responses.partitions.${field}`))
+    .includes('No record of the partition is in flight.');
+}
+
 /** An id such as `~a#2` belongs to the second topic of that name. */
 function wasDeleted(scene: Scene, topicId: unknown): boolean {
   const [name, incarnation] = String(topicId).split('#');
@@ -292,12 +298,12 @@ export const SHARE_SESSION_DIFFERENCES: readonly Accepted[] = [
       'groups.topics.partitions.startOffset',
       'groups.topics.partitions.lag',
     ],
-    // The release also stores the start offset.
+    // The release also stores the start offset, and archives the records at their delivery limit.
     values: (scene) => {
       const { path, kafka, odradek } = scene.difference;
-      const isStored =
-        kafka === -1 || (path.endsWith('startOffset') && Number(kafka) < Number(odradek));
-      return areStructs(scene) || (isStored && isOffset(odradek));
+      const [lower, higher] = path.endsWith('lag') ? [odradek, kafka] : [kafka, odradek];
+      const hasAdvanced = isOffset(kafka) && Number(lower) < Number(higher);
+      return areStructs(scene) || ((kafka === -1 || hasAdvanced) && isOffset(odradek));
     },
     when: hasClosedWithoutPartition,
     endsSequence: true,
@@ -319,11 +325,17 @@ export const SHARE_SESSION_DIFFERENCES: readonly Accepted[] = [
     apis: READING_APIS,
     paths: ['errorCode'],
     values: [[CRASH, 'NONE']],
-    when: (scene) =>
-      ['errorMessage', 'acknowledgeErrorMessage']
-        .flatMap((field) => valuesAt(scene.exchange.odradek, `responses.partitions.${field}`))
-        .includes('No record of the partition is in flight.'),
+    when: hasNothingInFlight,
     endsSequence: true,
+  },
+  {
+    name: 'share-acknowledge-past-deleted-records',
+    reason:
+      'Both brokers refuse a range that ends with offsets which were never delivered. Only Kafka still tracks the deleted records in it.',
+    apis: READING_APIS,
+    paths: ['responses.partitions.errorCode', 'responses.partitions.acknowledgeErrorCode'],
+    values: [['INVALID_REQUEST', 'INVALID_RECORD_STATE']],
+    when: (scene) => hasNothingInFlight(scene) && lowWatermarks(scene).some((it) => Number(it) > 0),
   },
   {
     name: 'share-session-outlives-offsets',
