@@ -4,7 +4,8 @@ import { ConfigSource } from '../../../../src/protocol/config/config-source.ts';
 import type { ApiName } from '../../../simulator/messages.ts';
 import { isMessage, valuesAt } from '../step.ts';
 import { type Accepted, type Exchange, earlier, parent, requested, type Scene } from './entry.ts';
-import { BATCHES } from './records.ts';
+import { BATCHES, lowWatermarks } from './records.ts';
+import { isOffset } from './share-history.ts';
 
 const EPOCH_ERRORS = ['FENCED_LEADER_EPOCH', 'UNKNOWN_LEADER_EPOCH'];
 
@@ -90,6 +91,28 @@ export const CLUSTER_DIFFERENCES: readonly Accepted[] = [
     values: ({ difference: { kafka, odradek }, setup }) =>
       kafka === undefined && isMessage(odradek) && Number(odradek['nodeId']) <= setup.nodeCount,
     when: ({ exchange }) => valuesAt(exchange.kafka, 'nodeEndpoints').length > 0,
+  },
+  {
+    name: 'retry-after-deleted-records',
+    reason:
+      'At a restart, Kafka forgets a producer whose batches have all been deleted, and then writes a retry again.',
+    manual: 'retries a batch after DeleteRecords has emptied the partition',
+    apis: ['Produce'],
+    paths: [
+      'responses.partitionResponses.baseOffset',
+      'responses.partitionResponses.logAppendTimeMs',
+    ],
+    // The response for a duplicate has the original batch's timestamp.
+    values: ({ difference: { path, kafka, odradek } }) =>
+      path.endsWith('baseOffset')
+        ? isOffset(kafka) && isOffset(odradek) && Number(odradek) < Number(kafka)
+        : kafka === -1 && /^(time\+\d+|now)$/.test(String(odradek)),
+    when: (scene) => {
+      const { baseOffset } = parent(scene).odradek;
+      const startOffset = Math.max(...lowWatermarks(scene).map(Number));
+      return scene.restartIndex >= 0 && isOffset(baseOffset) && Number(baseOffset) < startOffset;
+    },
+    endsSequence: true,
   },
   {
     name: 'configs-of-deleted-topic',
