@@ -122,6 +122,42 @@ it.each([0, 30])(
   },
 );
 
+it.each([0, 30])(
+  'a sole replica reports a torn last segment after one of %i bytes',
+  (sizeBytes) => {
+    const sim = soleReplica();
+    sim.crash('process');
+    cutSegment(sim.disk, 1, sizeBytes);
+    cutSegment(sim.disk, 2, 30);
+    sim.revive();
+    expect(storedValues(sim)).toEqual(['a']);
+    expect(causesOf(sim)).toEqual(['recordsMissing']);
+    expect(sim.linesWith('ends at offset 1, although it had reached 2')).toHaveLength(1);
+  },
+);
+
+it.each([0, 30])('a kill after a roll and %i bytes of a queued write is no loss', (sizeBytes) => {
+  const sim = soleReplica();
+  sim.crash('process');
+  cutSegment(sim.disk, 1, sizeBytes);
+  cutSegment(sim.disk, 2);
+  sim.revive();
+  expect(storedValues(sim)).toEqual(['a']);
+  expect(causesOf(sim)).toEqual([]);
+});
+
+it('a follower copies its torn last segments without a finding', () => {
+  const cluster = new SimCluster().start();
+  fill(cluster, [1, 2, 3], VALUES);
+  const { sim } = cluster.node(2);
+  cluster.kill(2);
+  for (const baseOffset of [1, 2]) cutSegment(sim.disk, baseOffset, 30);
+  cluster.restart(2);
+  waitForIsr(cluster, 3);
+  expect(storedValues(sim)).toEqual(VALUES);
+  expect(causesOf(sim)).toEqual([]);
+});
+
 it('a follower reports the records after its gap that the elected leader does not have', () => {
   const cluster = new SimCluster().start();
   fill(cluster, [1, 2], VALUES);

@@ -117,6 +117,8 @@ class LogLoader {
   private checked: CheckedBatches | null;
   /** The log end offset after a clean shutdown, or -1 if there is no segment. */
   private endOffset = -1;
+  /** The offset at which recovery has last removed invalid bytes, or -1. */
+  private tornOffset = -1;
 
   constructor(store: LogStore, request: LoadRequest) {
     this.store = store;
@@ -380,6 +382,7 @@ class LogLoader {
     assert(droppedBytes >= 0, 'the parts of a segment do not overlap');
     if (droppedBytes > 0) {
       const { startBytes, startOffset, reason } = removed[0]!;
+      this.tornOffset = startOffset;
       this.warn(
         `segment ${base} was truncated at byte ${startBytes}, offset ` +
           `${startOffset}: invalid batch (${reason}); ${droppedBytes} bytes are dropped`,
@@ -440,6 +443,8 @@ class LogLoader {
     const gap = this.missing.lost.at(-1);
     if (gap?.endOffset !== endOffset || gap.startOffset < first.baseOffset)
       return { producers, endOffset };
+    // A roll does not wait for queued writes, so a kill can leave empty segments after a torn one. It leaves no bytes in them.
+    if (this.tornOffset > gap.startOffset) this.missing.noteTornEnd(endOffset);
     this.endAt(segments.at(segments.floorIndex(gap.startOffset))!, gap.startOffset);
     return { producers, endOffset: gap.startOffset };
   }

@@ -40,12 +40,21 @@ export function findSuspectedLosses(loaded: readonly LoadedDirectory[]): Suspect
   }
   for (const [name, log] of logs) {
     if (log.isUnidentified) add(name, log.logEndOffset, `${name} has records but no topic id`);
-    if (log.missing.lost.length > 0)
-      add(name, 0, `${name} lacks ${describeGaps(log.missing.lost)}`);
+    const { lost, tornEndOffset } = log.missing;
+    if (lost.length > 0) add(name, 0, `${name} lacks ${describeGaps(lost)}`);
+    // A checkpoint may have shown the same loss.
+    const isKnown = (it: SuspectedLoss): boolean =>
+      nameOf(it) === name && it.formerEndOffset >= tornEndOffset;
+    if (log.logEndOffset < tornEndOffset && !losses.some(isKnown))
+      add(
+        name,
+        tornEndOffset,
+        `${name} ends at offset ${log.logEndOffset} instead of ${tornEndOffset}`,
+      );
   }
   return losses;
 }
 
-function nameOf({ topic, partition }: Log): string {
+function nameOf({ topic, partition }: Log | SuspectedLoss): string {
   return `${topic}-${partition}`;
 }

@@ -53,6 +53,8 @@ export class MissingRanges {
   readonly formerEndOffset: number = 0;
   /** Whether startup has removed bytes from the end of the log that a power loss does not explain. */
   readonly hadDamagedEnd: boolean = false;
+  /** The base offset of the last segment, if startup has dropped torn segments after a lost range. Otherwise 0. */
+  readonly tornEndOffset: number = 0;
   /** Whether the last attempt to repair the damage has found no good copy. */
   readonly hasRepairFailed: boolean = false;
   readonly catchUp: CatchUp;
@@ -153,6 +155,11 @@ export class MissingRanges {
   noteDamagedEnd(): void {
     assert(this.isLoading, 'only startup removes invalid bytes');
     this.own.hadDamagedEnd = true;
+  }
+
+  noteTornEnd(offset: number): void {
+    assert(this.isLoading, 'only startup drops torn segments');
+    this.own.tornEndOffset = offset;
   }
 
   /** Stores the gaps of the loaded log, because a later startup may not recover these segments. */
