@@ -164,6 +164,33 @@ describe('the judge', () => {
     expect(raise('recordsMissing')).toThrow('has lost nothing');
   });
 
+  it('allows retention to leave exactly retention.bytes, although records share the bytes of a batch', () => {
+    const skipFirst = (retentionBytes: number) => () => {
+      const { ledger } = judgeOf('', { retentionBytes });
+      const record = { key: 'k', isTombstone: false, timestamp: 1000, transaction: null };
+      for (const [offset, id] of [...'abcdef'].entries()) {
+        ledger.onSent({ ...record, id, session: {}, sizeBytes: (offset < 3 ? 115 : 116) / 3 });
+        ledger.onAcknowledged([id], offset, 1);
+      }
+      ledger.onSkipped(0, 3, 1);
+    };
+    expect(skipFirst(116)).not.toThrow();
+    expect(skipFirst(117)).toThrow('skip c at 2');
+  });
+
+  it('accepts a late report of damage in an internal topic only if a replica has deleted those records', () => {
+    const { findings } = new Judge({ nowMs: () => 0, note: () => {} }, [], 2);
+    const finding = { cause: 'recordsDamaged', sentence: 't-0, offsets 1 to 1', topic: 't' };
+    const raise = (nodeId: number, other: string) => () =>
+      findings.onRaised(nodeId, finding, () => disks('a_c', other));
+    findings.onDamaged(1, 't-0');
+    findings.onWhole(noDisks);
+    expect(raise(1, '_bc')).toThrow('has lost nothing');
+    expect(raise(1, '')).toThrow('has lost nothing');
+    expect(raise(2, '__c')).toThrow('has lost nothing');
+    expect(raise(1, '__c')).not.toThrow();
+  });
+
   it('accepts the report of records after a gap only if they were not replicated', () => {
     const { findings } = judgeOf('ab').judge;
     const raise = (offset: number) => () => {

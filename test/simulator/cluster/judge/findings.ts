@@ -112,7 +112,7 @@ export class Findings {
     if (cause === 'recordsSetAside') this.knownSentences.add(sentence);
     const name = new RegExp(`${topic ?? '\\w+'}-\\d+`).exec(sentence)![0];
     if (
-      !this.isFounded(nodeId, name, finding) &&
+      !this.isFounded(nodeId, name, finding, readDisks) &&
       !isCompactedAway(nodeId, name, sentence, readDisks)
     )
       throw new Violation(name, `has lost nothing, but node ${nodeId} reports: ${sentence}`);
@@ -137,11 +137,21 @@ export class Findings {
     this.losses = [];
   }
 
-  private isFounded(nodeId: number, name: string, { cause, topic, sentence }: Finding): boolean {
+  private isFounded(
+    nodeId: number,
+    name: string,
+    { cause, topic, sentence }: Finding,
+    readDisks: () => Disks,
+  ): boolean {
     const isDamaged = this.damaged.has(`${nodeId} ${name}`);
     const ledger = [...this.ledgers.values()].find((it) => it.name === name && !it.isDeleted);
+    // An internal topic has no ledger, so only a replica's disk shows what its coordinator has deleted.
     const isDeletedUpTo = (offset: number): boolean =>
-      ledger !== undefined && [...ledger.promised()].every(([it]) => it > offset);
+      ledger === undefined
+        ? readDisks()
+            .of(name)
+            .copies.some(({ batches }) => (batches[0]?.baseOffset ?? 0) > offset)
+        : [...ledger.promised()].every(([it]) => it > offset);
     if (cause === 'recordsDamaged') {
       const lastOffset = Number([...sentence.matchAll(/offsets \d+ to (\d+)/g)].at(-1)?.[1]);
       return isDamaged || (this.everDamaged.has(`${nodeId} ${name}`) && isDeletedUpTo(lastOffset));

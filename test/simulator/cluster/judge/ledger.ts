@@ -336,7 +336,8 @@ export class Ledger {
     if (this.sentBytes < retentionBytes) return false;
     let laterBytes = this.sentBytes;
     for (const it of this.told.values()) if (it.offset <= offset) laterBytes -= it.record.sizeBytes;
-    return laterBytes >= retentionBytes;
+    // The records' shares of a batch are fractions, whose sum is not exact.
+    return Math.round(laterBytes) >= retentionBytes;
   }
 
   /** Returns whether compaction may remove the record without leaving a successor. */
