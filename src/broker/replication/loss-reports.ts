@@ -199,7 +199,7 @@ export class LossReports {
     if (ends === undefined) return;
     this.gapEnds.delete(partition);
     this.areSuspicionsStored = false;
-    for (const { highWatermark, leaderEpoch } of ends) {
+    for (const { highWatermark, leaderEpoch = -1 } of ends) {
       const offset = highWatermark - 1;
       if (leaderEpoch === partition.leaderEpoch || offset < log.logStartOffset) continue;
       // Compaction can remove the first batches of an epoch, which then begins later in this log than in the leader's.

@@ -230,7 +230,7 @@ function findingsAfterCompaction(isInSameEpoch: boolean): string[] {
   cluster.runUntil(() => cluster.replica(1)!.isrCount === 1, 'the shrunk ISR');
   cluster.stopCleanly(1);
   cluster.restart(1);
-  cluster.start([1]).runUntil(() => cluster.replica(1)?.leader != null, 'the next epoch');
+  cluster.start().runUntil(() => cluster.replica(1)?.leader != null, 'the next epoch');
   if (!isInSameEpoch) write('key', 'd');
   cluster.log(1).roll(cluster.clock.wallMs);
   cluster.runUntil(() => cluster.stored(1) === 'abd', 'the compaction');
