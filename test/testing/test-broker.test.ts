@@ -228,7 +228,8 @@ describe('options', () => {
     await using broker = await startTestBroker({ topics: ['orders', 'bills'] });
     expect(await broker.records('orders')).toEqual([]);
     expect(await broker.records('bills')).toEqual([]);
-    for (const topics of ['orders', [{ name: 'orders' }], null]) {
+    const collections = [new Set(['orders']), new Map([['orders', {}]])];
+    for (const topics of ['orders', [{ name: 'orders' }], null, ...collections]) {
       await expect(startTestBroker({ topics } as object)).rejects.toThrow(
         'startTestBroker: topics must be an object, such as { orders: { partitions: 3 } }, or an array of names',
       );

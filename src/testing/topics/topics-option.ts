@@ -7,7 +7,8 @@ export function topicsByName(
   functionName: string,
   topics: unknown = {},
 ): Readonly<Record<string, TestTopic>> {
-  if (isObject(topics)) return topics as Record<string, TestTopic>;
+  // A Map or a Set has no entries as an object, so its topics would silently be missing.
+  if (isObject(topics) && !(Symbol.iterator in topics)) return topics as Record<string, TestTopic>;
   if (Array.isArray(topics) && topics.every((it) => typeof it === 'string'))
     return Object.fromEntries(topics.map((name) => [name, {}]));
   throw new TypeError(
