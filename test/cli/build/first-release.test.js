@@ -72,6 +72,8 @@ it('the prepared commit describes a published project, takes a new version, and 
   expect(existsSync(join(cwd, 'config/release/first-release'))).toBe(false);
   expect(read(cwd, 'src/sdk/go/go.mod')).toContain('github.com/Some-Owner/broker.js/odradektest');
   expect(read(cwd, 'docker/README.md')).toContain('image: ghcr.io/some-owner/odradek\n');
+  expect(read(cwd, 'docs/installing.md')).toContain('`odradek-spring-77.0.0.jar`');
+  expect(read(cwd, 'docs/reference/image.md')).toMatch(/docker pull (\S+) && docker tag \1 /);
   const env = {
     GITHUB_SERVER_URL: 'https://github.com',
     GITHUB_REPOSITORY: NAMES.repository,
