@@ -25,7 +25,7 @@ function arenaOf(kafka: Broker, odradek: Broker) {
         };
       },
       catchUp: async () => {},
-      disconnect: () => {},
+      disconnect: async () => {},
       cleanUp: async () => {},
     };
   };

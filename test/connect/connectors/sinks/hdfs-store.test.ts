@@ -15,7 +15,7 @@ const LAYOUT = {
 /** The calls of `WebHdfsClient` that a store makes. A directory has the content null. */
 class MemoryHdfs {
   readonly entries = new Map<string, string | null>();
-  beforeChange = (_path: string): unknown => {};
+  beforeChange = (_path: string): unknown => undefined;
 
   async makeDirectories(path: string) {
     await this.beforeChange(path);
