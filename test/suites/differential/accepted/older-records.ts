@@ -125,6 +125,9 @@ export const OLDER_RECORD_DIFFERENCES: readonly Accepted[] = [
           valuesAt(scene.exchange.odradek, path).includes('INVALID_PRODUCER_EPOCH')
         );
       if (parent(scene).odradek['errorCode'] !== 'INVALID_PRODUCER_EPOCH') return false;
+      // After a marker with a later epoch, Kafka asks the coordinator first, which knows of no open transaction.
+      if (kafka === 'INVALID_TXN_STATE' || kafka === 'TRANSACTION_ABORTABLE')
+        return odradek === 'INVALID_PRODUCER_EPOCH' && hasStoredForgedEpoch(scene);
       if (!path.endsWith('logStartOffset'))
         return odradek === 'INVALID_PRODUCER_EPOCH' && EARLIER_ERRORS.includes(String(kafka));
       return odradek === -1 && [0, ...lowWatermarks(scene)].includes(kafka);
@@ -143,6 +146,7 @@ export const OLDER_RECORD_DIFFERENCES: readonly Accepted[] = [
     paths: [...ERROR_PATHS, 'outcome'],
     values: [
       ['NONE', 'INVALID_PRODUCER_EPOCH'],
+      ['NONE', 'INVALID_PRODUCER_ID_MAPPING'],
       ['connection kept', 'connection closed'],
     ],
     when: (scene) => isOlderRelease(scene) && hasLaterEpoch(scene) && mayContinueTransaction(scene),
