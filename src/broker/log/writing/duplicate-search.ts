@@ -38,7 +38,7 @@ type Found = { readonly entry: ProducerEntry; readonly batch: BatchMetadata };
 /**
  * Searches the log for an out-of-order batch. Returns NONE if it is a duplicate, which the producer state then
  * contains, or OUT_OF_ORDER_SEQUENCE_NUMBER if it is not. Returns REQUEST_TIMED_OUT if the tick's read budget is used
- * up, and KAFKA_STORAGE_ERROR on an I/O error.
+ * up or the search has passed damage that a replica may repair, and KAFKA_STORAGE_ERROR on an I/O error.
  */
 export function searchLogForDuplicate(log: LogState, buffer: Buffer, at: number): ErrorCode {
   const entry = log.producers.find(producerId(buffer, at));
@@ -49,14 +49,27 @@ export function searchLogForDuplicate(log: LogState, buffer: Buffer, at: number)
     return ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;
   }
   while (entry.mayBeMissingBatch(last) && log.producers.recallBytesLeft > 0) {
+    const endOffset = log.producers.recalledFromOffset;
     if (log.store.recallBytesLeft <= 0) return ErrorCode.REQUEST_TIMED_OUT;
     const doing = `reading ${log.directory}`;
     if (!log.store.attempt(log.logDirectory, doing, () => recallWindow(log))) {
       return ErrorCode.KAFKA_STORAGE_ERROR;
     }
+    if (hasPassedDamage(log, endOffset)) return ErrorCode.REQUEST_TIMED_OUT;
   }
   const isKnown = entry.findDuplicate(epoch, first, last) !== null;
   return isKnown ? ErrorCode.NONE : ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;
+}
+
+/** Returns whether the offsets searched below `endOffset` have damage that a replica may repair. Producers then wait for that. */
+function hasPassedDamage({ hasPeers, missing, producers }: LogState, endOffset: number): boolean {
+  const { recalledFromOffset } = producers;
+  if (!hasPeers || recalledFromOffset === endOffset) return false;
+  const passed = missing
+    .damageFrom(recalledFromOffset)
+    .filter(({ range }) => range.startOffset < endOffset && range.endOffset > recalledFromOffset);
+  for (const { segment } of passed) segment.soundness.onReplayedDamaged();
+  return passed.length > 0;
 }
 
 /**

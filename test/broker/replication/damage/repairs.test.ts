@@ -317,8 +317,8 @@ describe('the retry of a damaged batch that the producer state has skipped', () 
   const STORED_AGAIN = { errorCode: ErrorCode.NONE, baseOffset: 3 };
   const warningsOf = (cluster: DamageCluster) => cluster.node(1).sim.linesWith('stored twice');
 
-  function produce(cluster: DamageCluster) {
-    const builder = new RecordBatchBuilder({ producerId: 9, producerEpoch: 0, baseSequence: 0 });
+  function produce(cluster: DamageCluster, baseSequence = 0) {
+    const builder = new RecordBatchBuilder({ producerId: 9, producerEpoch: 0, baseSequence });
     builder.append(cluster.clock.wallMs, null, Buffer.alloc(30));
     const topicData = [{ name: 't', partitionData: [{ records: builder.build() }] }];
     const { responses } = requestNode(cluster, 1, 'Produce', 9, { acks: 1, topicData });
@@ -373,6 +373,28 @@ describe('the retry of a damaged batch that the producer state has skipped', () 
     expect(produce(cluster)).toMatchObject(DUPLICATE);
     expect(warningsOf(cluster)).toEqual([]);
   });
+
+  it.each([0, 1])(
+    'waits for the repair if the search for sequence %i passes the damage',
+    (sequence) => {
+      const cluster = new DamageCluster(3, { 'odradek.read.trust.ms': '0' });
+      for (const it of [0, 1, 2]) produce(cluster, it);
+      const log = cluster.log(1);
+      log.roll(cluster.clock.wallMs);
+      cluster.append();
+      cluster.awaitInSync();
+      for (const nodeId of [2, 3]) cluster.stopCleanly(nodeId);
+      // The snapshot has only the producer's last batch.
+      reloadProducers(log, cluster.clock.wallMs);
+      cluster.flipAt(1, sequence, HEADER_FIELDS.producerId[0]);
+      verifySegmentSync(log, log.segments.first);
+      expect(produce(cluster, sequence)).toMatchObject({ errorCode: ErrorCode.REQUEST_TIMED_OUT });
+      expect(produce(cluster, sequence)).toMatchObject(HELD);
+      for (const nodeId of [2, 3]) cluster.restart(nodeId);
+      cluster.start().awaitRepairs(1);
+      expect(produce(cluster, sequence)).toMatchObject({ ...DUPLICATE, baseOffset: sequence });
+    },
+  );
 
   it('waits until a replica that returns has supplied every damaged segment', () => {
     const cluster = new DamageCluster(3, { 'odradek.read.trust.ms': '0' });
