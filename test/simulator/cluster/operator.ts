@@ -1,6 +1,9 @@
 /** Does what the manual tells an operator to do, and nothing else, and waits until the cluster has recovered. */
 import type { Broker } from '../../../src/broker/broker.ts';
-import type { MetadataImageView } from '../../../src/broker/core/metadata/image.ts';
+import {
+  DIRECTORY_MIGRATING,
+  type MetadataImageView,
+} from '../../../src/broker/core/metadata/image.ts';
 import { repairFiles } from '../../../src/broker/runtime/offline/repair-directory.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { askAny, deleteRemoteRecords } from './clients/admin.ts';
@@ -183,10 +186,21 @@ export class Operator {
   private electReplaced(): void {
     const { stage } = this;
     for (const { name, partitions } of this.image.topicsById.values()) {
-      for (const [index, { leader, replicas, addingReplicas }] of partitions.entries()) {
-        const isLost = (id: number): boolean =>
-          this.replaced.has(id) || addingReplicas.includes(id);
+      for (const [
+        index,
+        { leader, replicas, addingReplicas, directories },
+      ] of partitions.entries()) {
+        // A replica that a replaced reassignment was adding stays `MIGRATING`, and has never had a record.
+        const isUnfilled = (id: number, at: number): boolean =>
+          directories[at] === DIRECTORY_MIGRATING &&
+          stage
+            .readDisks()
+            .of(`${name}-${index}`)
+            .copies.every((it) => it.nodeId !== id || it.endOffset === 0);
+        const isLost = (id: number, at: number): boolean =>
+          this.replaced.has(id) || addingReplicas.includes(id) || isUnfilled(id, at);
         if (leader >= 0 || replicas.length === 1 || !replicas.every(isLost)) continue;
+        if (!replicas.some((id) => this.replaced.has(id))) continue;
         // The controller cannot compare the logs before every replica has returned.
         if (replicas.some((id) => this.image.brokers.get(id)?.fenced !== false)) continue;
         stage.note(`electing an unclean leader of ${name}-${index}`);
