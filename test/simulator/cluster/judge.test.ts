@@ -147,6 +147,23 @@ describe('the judge', () => {
     expect(check('__c', '__c')).toThrow('no disk holds b');
   });
 
+  it('lets a wipe reuse the offset of an expired record that only a lost tier still has', () => {
+    const reuse = (isTierLost: boolean, nowMs: number) => () => {
+      const { ledger, clock } = judgeOf('a', { retentionMs: 500 });
+      const tier = [...disks('a').of('t-0').copies[0]!.batches];
+      if (isTierLost) ledger.onTierLost({ ...disks('a').of('t-0'), tier });
+      clock.nowMs = nowMs;
+      const emptied = { ...disks('').of('t-0'), tier };
+      ledger.beforeFault(emptied, true)(emptied);
+      const record = { key: 'k', isTombstone: false, sizeBytes: 1, transaction: null };
+      ledger.onSent({ ...record, id: 'b', timestamp: nowMs, session: {} });
+      ledger.onAcknowledged(['b'], 0, 1);
+    };
+    expect(reuse(false, 2000)).toThrow('b is at 0, but a was at 0');
+    expect(reuse(true, 1000)).toThrow('b is at 0, but a was at 0');
+    expect(reuse(true, 2000)).not.toThrow();
+  });
+
   it('convicts an alarm without a loss, also if an earlier loss has been dealt with', () => {
     const { judge } = judgeOf('abc');
     const raise = (cause: string) => () =>

@@ -52,6 +52,8 @@ export class Ledger {
   private readonly toldOffsets: Map<string, number> = new Map();
   /** Records that only incomplete copies hold. They must stay in the log, or be set aside. */
   private stranded: Stranded[] = [];
+  /** The records whose remote objects have lost their metadata. Retention no longer deletes those objects. */
+  private readonly orphanedIds: Set<string> = new Set();
   private sentBytes = 0;
   private deletedBefore = 0;
   private expiredUpToMs = -Infinity;
@@ -188,7 +190,10 @@ export class Ledger {
         const isSafe = this.safety(told, after);
         if (wasSafe[0] && !isSafe[0]) lost.push(told);
         // The tier may still have an unfinished upload of a record that a deletion has removed.
-        const holders = told.offset < this.deletedBefore ? after.copies : copies;
+        const isDeleted =
+          told.offset < this.deletedBefore ||
+          (this.orphanedIds.has(told.record.id) && this.mayBeDeleted(told));
+        const holders = isDeleted ? after.copies : copies;
         if (wasSafe.some((it, i) => it && !isSafe[i])) this.strand(told, after);
         else if (isWipe && !holders.some((it) => it.holds(told.offset, told.record.id)))
           this.forget(told);
@@ -213,6 +218,7 @@ export class Ledger {
   /** "The objects are useless without `__remote_log_metadata`." The records on the replicas' disks must still survive. */
   onTierLost({ copies, tier, aside }: Stored): void {
     const remoteIds = new Set(tier.flatMap(({ records }) => records.map(({ id }) => id)));
+    for (const id of remoteIds) this.orphanedIds.add(id);
     const isOnlyRemote = ({ record: { id }, offset }: Told): boolean =>
       remoteIds.has(id) && !copies.some((it) => this.isReplica(it.nodeId) && it.holds(offset, id));
     for (const told of this.told.values()) if (isOnlyRemote(told)) this.forget(told);
