@@ -5,9 +5,10 @@ import type { ApiName } from '../../../simulator/messages.ts';
 import { isMessage, valuesAt } from '../step.ts';
 import { type Accepted, type Exchange, earlier, parent, requested, type Scene } from './entry.ts';
 import { BATCHES, lowWatermarks } from './records.ts';
-import { isOffset } from './share-history.ts';
+import { CRASH, isOffset } from './share-history.ts';
 
 const EPOCH_ERRORS = ['FENCED_LEADER_EPOCH', 'UNKNOWN_LEADER_EPOCH'];
+const RESULTS_OF_VALIDATION = ['NONE', 'INVALID_TIMESTAMP', 'INVALID_RECORD', 'MESSAGE_TOO_LARGE'];
 
 function errorsOf(response: unknown): unknown[] {
   return ['responses', 'topics'].flatMap((list) =>
@@ -168,14 +169,23 @@ export const CLUSTER_DIFFERENCES: readonly Accepted[] = [
     manual: "it refuses an unknown producer's later batch once",
     apis: ['Produce'],
     paths: ['responses.partitionResponses.errorCode', 'nodeEndpoints', 'outcome'],
-    values: ({ difference: { path, kafka, odradek } }) =>
-      path === 'nodeEndpoints'
-        ? kafka === undefined && isMessage(odradek)
-        : ['NONE,NOT_LEADER_OR_FOLLOWER', 'connection kept,connection closed'].includes(
-            `${kafka},${odradek}`,
-          ),
+    values: ({ difference: { path, kafka, odradek } }) => {
+      if (path === 'nodeEndpoints') return kafka === undefined && isMessage(odradek);
+      if (path === 'outcome') return kafka === 'connection kept' && odradek === 'connection closed';
+      // Odradek validates the batch only when it is retried.
+      return RESULTS_OF_VALIDATION.includes(String(kafka)) && odradek === 'NOT_LEADER_OR_FOLLOWER';
+    },
     when: isHeldAtNewLeader,
     endsSequence: true,
+  },
+  {
+    name: 'marker-without-producer-at-follower',
+    reason:
+      'Kafka crashes on a marker without a producer id before it finds that it is not the leader.',
+    apis: ['WriteTxnMarkers'],
+    paths: ['markers.topics.partitions.errorCode'],
+    values: [[CRASH, 'NOT_LEADER_OR_FOLLOWER']],
+    when: (scene) => scene.setup.nodeCount > 1 && parent(scene, 2).kafka['producerId'] === -1,
   },
   {
     name: 'member-id-from-another-node',

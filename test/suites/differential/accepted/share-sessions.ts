@@ -1,7 +1,7 @@
 /** The accepted differences in the requests of share sessions. */
 import type { ApiName } from '../../../simulator/messages.ts';
 import type { Message } from '../../../support/tcp-client.ts';
-import { valuesAt } from '../step.ts';
+import { isMessage, valuesAt } from '../step.ts';
 import { type Accepted, type Exchange, earlier, requested, type Scene } from './entry.ts';
 import { lowWatermarks, mayHaveRolled } from './records.ts';
 import {
@@ -250,6 +250,22 @@ export const SHARE_SESSION_DIFFERENCES: readonly Accepted[] = [
       const topic = scene.difference.parents[1]?.odradek ?? scene.difference.odradek;
       return wasDeleted(scene, valuesAt(topic, 'topicId')[0]);
     },
+  },
+  {
+    name: 'share-topic-recreated-elsewhere',
+    reason:
+      "Kafka looks up a session's topic by its name, and so names the leader of the topic that has replaced it. Clients refresh their metadata after both errors.",
+    manual: "A share session's topic is recreated",
+    apis: ['ShareFetch'],
+    paths: ['responses.partitions.errorCode', 'nodeEndpoints'],
+    values: ({ difference: { path, kafka, odradek } }) =>
+      path === 'nodeEndpoints'
+        ? isMessage(kafka) && odradek === undefined
+        : kafka === 'NOT_LEADER_OR_FOLLOWER' && odradek === 'UNKNOWN_TOPIC_OR_PARTITION',
+    when: (scene) =>
+      scene.setup.nodeCount > 1 &&
+      valuesAt(scene.exchange.odradek, 'responses.topicId').some((it) => wasDeleted(scene, it)),
+    endsSequence: true,
   },
   {
     name: 'share-partition-without-news',
