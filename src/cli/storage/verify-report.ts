@@ -60,6 +60,7 @@ function printPlan(drops: readonly Drop[]): void {
   printLine(
     drops.length === 0
       ? '  --execute would drop no records'
-      : '  If another replica or controller has these records, start the node instead: it copies them.',
+      : '  If another replica or controller has these records, start the node instead: it copies them.\n' +
+          '  A follower may find the damage only when its scrubber starts, 10 minutes after startup.',
   );
 }

@@ -141,10 +141,10 @@ it('shows what a repair would drop, and drops it only with --execute', async () 
   saveDisk(sim.disk);
   const path = normalize(segment(4, root));
   const before = readFileSync(path);
-  expect(await verify('--repair')).toEqual({
-    output: expect.stringContaining(`--execute would drop offsets 5 to 5 of ${path}`),
-    exitCode: 1,
-  });
+  const { output, exitCode } = await verify('--repair');
+  expect(output).toContain(`--execute would drop offsets 5 to 5 of ${path}`);
+  expect(output).toContain('only when its scrubber starts, 10 minutes after startup');
+  expect(exitCode).toBe(1);
   expect(readFileSync(path)).toEqual(before);
   await expect(verify('--execute')).rejects.toThrow('--execute needs --repair');
   expect(await verify('--repair', '--execute')).toEqual({
