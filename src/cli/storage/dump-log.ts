@@ -8,14 +8,17 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { crc32c } from '../../base/crc32c.ts';
 import { storedText } from '../../base/text/decode-text.ts';
 import { UserError } from '../../base/user-error.ts';
-import { parseEpochs, parseOffsets } from '../../broker/log/checkpoints.ts';
+import { parseEpochs, parseLines, parseOffsets } from '../../broker/log/checkpoints.ts';
 import {
+  CATCH_UP_FILE,
   INDEX_SUFFIX,
   LEADER_EPOCH_FILE,
   LOG_SUFFIX,
+  OFFSET_GAP_FILE,
   offsetOfName,
   SNAPSHOT_SUFFIX,
   TIME_INDEX_SUFFIX,
+  TOPIC_ID_FILE,
   TXN_INDEX_SUFFIX,
 } from '../../broker/log/file-names.ts';
 import { parseProducerSnapshot } from '../../broker/log/producers/producer-snapshot.ts';
@@ -26,6 +29,7 @@ import {
   TransactionIndex,
 } from '../../broker/log/segments/transaction-index.ts';
 import { isIgnoredLink } from '../../broker/runtime/disk/broken-links.ts';
+import { SHORT_LOG_FILE } from '../../broker/storage/short-logs.ts';
 import { compressionNames } from '../../protocol/compression/compression.ts';
 import {
   type DecodedBatch,
@@ -79,6 +83,8 @@ export function dumpLogs(paths: readonly string[], options: DumpOptions): void {
 
 const KNOWN_FILE =
   /(\.log|\.index|\.timeindex|\.txnindex|\.snapshot|\.checkpoint|-checkpoint|partition\.metadata|quorum-state|meta\.properties)$/;
+/** Odradek's checkpoints that have Kafka's header, but other entries than offsets. */
+const OWN_CHECKPOINTS: readonly string[] = [CATCH_UP_FILE, OFFSET_GAP_FILE, SHORT_LOG_FILE];
 
 /** Expands a directory to the files that `dump-log` can read in it, or in its nodes. Returns any other path unchanged. */
 function expandPath(path: string): string[] {
@@ -108,16 +114,23 @@ function dumpFile(path: string, options: DumpOptions, emit: Emit): void {
     const decoder = options.decoder === 'auto' ? 'metadata' : options.decoder;
     dumpSegment(path, decoder, options, emit);
   } else if (name === LEADER_EPOCH_FILE) {
-    for (const entry of parsed(parseEpochs(readFileSync(path)))) emit({ kind: 'epoch', ...entry });
-  } else if (name.endsWith('-checkpoint')) {
-    for (const entry of parsed(parseOffsets(readFileSync(path))))
-      emit({ kind: 'offset', ...entry });
+    for (const entry of readCheckpoint(path, parseEpochs)) emit({ kind: 'epoch', ...entry });
+  } else if (OWN_CHECKPOINTS.includes(name)) {
+    for (const text of readCheckpoint(path, parseLines)) emit({ kind: 'line', text });
+  } else if (name.endsWith('-checkpoint') && name !== TOPIC_ID_FILE) {
+    for (const entry of readCheckpoint(path, parseOffsets)) emit({ kind: 'offset', ...entry });
   } else if (KNOWN_FILE.test(name)) {
     for (const text of storedText(readFileSync(path)).trimEnd().split('\n'))
       emit({ kind: 'line', text });
   } else {
     throw new UserError(`${path}: unknown file type. Segments end in .log, indexes in .index`);
   }
+}
+
+/** Apache Kafka creates an empty file long before it writes the first entries. */
+function readCheckpoint<T>(path: string, parse: (content: Buffer) => T[] | null): T[] {
+  const content = readFileSync(path);
+  return content.length === 0 ? [] : parsed(parse(content));
 }
 
 function parsed<T>(entries: T | null): T {

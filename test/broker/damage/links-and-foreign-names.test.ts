@@ -153,7 +153,7 @@ it("startup, the offline tools and --fresh ignore a user's broken links and link
     fs.symlinkSync('loop', at(folder, 'loop'), 'file');
     expect(String((await runCommand(['dump-log', at(folder)])).stdout)).not.toContain('.#');
   }
-  expect(verifyDirectory(data).problems).toEqual([]);
+  expect([process.exitCode, verifyDirectory(data).problems]).toEqual([undefined, []]);
   {
     await using copy = await startTestBroker({ from: data });
     const { stdout } = await runCommand([...CONSUME.split(' '), '-b', copy.bootstrapServers]);
@@ -240,6 +240,14 @@ it('the broken links of deleted segments and topics are removed', async () => {
   await kafka.run('topics delete t');
   await waitUntil(() => !fs.readdirSync(data).some((it) => it.startsWith('t-0')));
   await kafka.run('produce u a');
+});
+
+it('dump-log reads the segments of a stray partition, and passes over a broken link', async () => {
+  const stray = `t-0.${'0'.repeat(32)}-stray`;
+  fs.renameSync(at('t-0'), at(stray));
+  breakLink(`${stray}/${FIRST}.log`);
+  const { stdout } = await runCommand(['dump-log', at(stray)]);
+  expect(String(stdout).match(/(?<=baseOffset=)\d+/g)).toEqual(['1', '2']);
 });
 
 it("startup and --fresh keep a user's files whose names a broker uses only inside a log", async () => {
