@@ -80,6 +80,8 @@ async function run({ file, tests: selected }: Job & { kind: 'run' }): Promise<Ou
         if (!testsOf(task).some((test) => wanted.has(test))) task.mode = 'skip';
     },
     onBeforeRunTask() {
+      // As in clean-up.ts. The exit code of an earlier test's command would fail this one, and count as a kill.
+      process.exitCode = undefined;
       shared.push(...switches.takeAffecting(judgedCount));
       startMs = cpuMs();
       startWallMs = performance.now();
