@@ -25,6 +25,7 @@ export const DELETING_AREAS: readonly Area[] = [
       'broker/runtime/disk/own-files',
     ),
     functions: {
+      'cli/start-command.ts': 'prepareUserStart',
       'cli/detached/restart.ts': 'restartDetached restartOne',
       'cli/compose/start-compose.ts': 'composeDataDirs unnamedLinkOf dataDirOf',
       'start/cluster-directories.ts': 'storedNodeIds',
@@ -51,7 +52,7 @@ export const DELETING_AREAS: readonly Area[] = [
       'containers/docker/compose-arguments.ts':
         'dropsAnonymousVolumes isRecreatedWith scalesOf deletesVolumes hasFlag',
       'containers/docker/override-file.ts':
-        'overrideFileText survivesVolumes kafkaVolumes replacedFields',
+        'overrideFileText survivesVolumes kafkaVolumes replacedFields mountsFor',
       'containers/docker/docker-cli.ts':
         'listContainers findOwnContainer listMounts removeContainer hashServices',
     },
@@ -87,18 +88,22 @@ export const DELETING_AREAS: readonly Area[] = [
       'broker/(runtime/offline/repair-directory|log/repair/drop-damage)',
       'broker/storage/(metadata-repair|removed-metadata)',
     ),
-    functions: { 'start/cluster-directories.ts': 'makeClusterDirectories' },
+    functions: {
+      'start/cluster-directories.ts': 'makeClusterDirectories',
+      'broker/open-node.ts': 'acceptRemovals',
+      'broker/storage/storage-format.ts': 'formatLogDirs checkMetaProperties',
+    },
     tests: testsOf(
-      'cli/(storage/verify|start/cluster-directory)',
+      'cli/(storage/(verify|format)|start/cluster-directory)',
       'broker/damage/(offline-repair|metadata|ordinary-actions)',
-      'broker/storage/(metadata-check|foreign-folders)',
+      'broker/storage/(metadata-check|foreign-folders|storage-format)',
     ),
   },
   {
     name: 'deleting-snapshots',
     folder: '.',
     sources: anyOf(
-      'testing/(snapshot-writer|vitest/test-recording)',
+      'testing/(snapshot-writer|api/download-snapshot|vitest/test-recording)',
       'broker/storage/saved-snapshot',
     ),
     functions: {
@@ -153,6 +158,24 @@ export const DELETING_AREAS: readonly Area[] = [
       'connect/(worker/tasks/offsets|connectors/sinks/hdfs-store)',
       '(testing/tiered-storage|broker/tiering/directory-backend)',
       '(start/stored-certificate|cli/install/(install\\.|jar-directory))',
+    ),
+  },
+  {
+    name: 'deleting-topics',
+    folder: '.',
+    sources: anyOf('cli/(groups/internal-topics|topics/delete-records)'),
+    functions: {
+      'client/admin/streams-groups.ts': 'internalTopics',
+      'cli/kafka-tools/groups/streams-deletion.ts': 'deleteInternalTopics findInternalTopics',
+      'cli/kafka-tools/groups/streams-reset.ts': 'deleteTopics',
+      'console/topics.ts': 'emptyTopic deleteTopic',
+      'streams/runtime/topics.ts': 'resetApplication',
+      'streams/runtime/topic-monitor.ts': 'run',
+      'testing/library/shared-broker.ts': 'deleteOwnTopics',
+    },
+    tests: anyOf(
+      'test/cli/(admin/(destructive-|dry-runs)|groups/streams-groups|kafka-tools/kafka-tools)',
+      'test/(console/console-server|streams/runtime(\\.|/delivery)|testing/vitest\\.)',
     ),
   },
 ];
