@@ -83,3 +83,22 @@ it('a removed run frees its descriptor once, and a late read reaches no other fi
   file.read(0, 1);
   expect([closeSync.mock.calls.length, readSync.mock.calls[0]![0]]).toEqual([1, -1]);
 });
+
+it('closing the directory frees the descriptors of all tasks', () => {
+  for (const task of ['0_0', '0_1']) state.open(task).create(1);
+  const closeSync = vi.spyOn(fs, 'closeSync');
+  syncBuiltinESMExports();
+  state.close();
+  expect(closeSync).toHaveBeenCalledTimes(2);
+});
+
+it('a run has each byte after short writes', () => {
+  const file = state.open('0_0').create(1);
+  const { writeSync } = fs;
+  const writeTwo = (fd: number, bytes: Buffer, at: number, length: number, position: number) =>
+    writeSync(fd, bytes, at, Math.min(length, 2), position);
+  vi.spyOn(fs, 'writeSync').mockImplementation(writeTwo as never);
+  syncBuiltinESMExports();
+  for (const text of ['abcde', 'fgh']) file.append(Buffer.from(text));
+  expect(fs.readFileSync(join(top, 'tasks/0_0/1.run'), 'utf8')).toBe('abcdefgh');
+});

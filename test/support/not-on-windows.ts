@@ -65,9 +65,11 @@ const BY_REASON: Record<string, Entry[]> = {
     ['cli/project/temporary-files.test.ts', 'among other users'],
     ['broker/runtime/disk/linked-files.test.ts', 'is writable, and as private'],
   ],
+  Snap: [['containers/docker/work-directory.test.ts', 'Docker from Snap']],
   'a FIFO': [['connect/connectors/file-stream.test.ts', 'tasks on named pipes without a peer']],
   "POSIX's resolution of symbolic links": [
     ['connect/worker/herder/file-access.test.ts', 'resolves a link before the .. that follows it'],
+    ['platform/files/path-containment.test.ts'],
     ['containers/docker/hidden-data.test.ts', 'warns of a symbolic link, which could lead'],
   ],
   "reads into a socket's own buffer, which Odradek turns off on Windows": [

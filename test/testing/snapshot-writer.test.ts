@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { MemoryDisk } from '../../src/broker/runtime/disk/memory-disk.ts';
 import { findShortFile } from '../../src/broker/storage/saved-snapshot.ts';
+import { downloadSnapshot } from '../../src/testing/api/download-snapshot.ts';
 import { writeSnapshot } from '../../src/testing/snapshot-writer.ts';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 
@@ -59,3 +60,18 @@ it('a corrupt manifest does not keep a broker from its directory', () => {
   disk.writeFileAtomic('/data/odradek-snapshot.json', Buffer.from('{"files":['), true);
   expect(findShortFile(disk, '/data')).toBeNull();
 });
+
+it.each(['../notes.txt', 't-0/../../notes.txt', '..\\notes.txt', '..', '.', ''])(
+  'a download refuses the path %j, and changes no file',
+  async (path) => {
+    const top = temporaryDirectory();
+    writeFileSync(join(top, 'notes.txt'), 'mine');
+    const files = [path, 'odradek-snapshot.json'].map((it) => ({ path: it, sizeBytes: 1 }));
+    const api = { call: async () => ({ files }), download: () => [Buffer.from('a')] };
+    await expect(downloadSnapshot(api as never, 1, join(top, 'saved'))).rejects.toThrow(
+      'invalid file path',
+    );
+    expect(readdirSync(top)).toEqual(['notes.txt']);
+    expect(readFileSync(join(top, 'notes.txt'), 'utf8')).toBe('mine');
+  },
+);

@@ -158,3 +158,28 @@ it('a repair that drops nothing keeps the broker epoch of the clean shutdown', (
   repairFiles(disk, ROOT);
   expect(outcomeOf(disk).cleanEpoch).toBe(BROKER_EPOCH);
 });
+
+it('a repair does not turn an unclean shutdown into a clean one', () => {
+  const disk = diskWith([]);
+  disk.remove(`${ROOT}/${CLEAN_SHUTDOWN_FILE}`);
+  repairFiles(disk, ROOT);
+  expect(outcomeOf(disk).cleanEpoch).toBe(-1);
+});
+
+it.each([0, 1])('a repair keeps a segment whole if batch %i follows foreign bytes', (index) => {
+  const disk = diskWith([]);
+  const path = `${DIRECTORY}/${offsetName(3)}.log`;
+  const content = disk.readFile(path)!;
+  const at = batchPositions(content)[index]!;
+  const parts = [content.subarray(0, at), Buffer.alloc(70, 7), content.subarray(at)];
+  disk.writeFileAtomic(path, Buffer.concat(parts), true);
+  repairFiles(disk, ROOT);
+  expect([disk.readFile(path), outcomeOf(disk).gaps]).toEqual([content, null]);
+});
+
+it('a repair passes over a torn transaction index', () => {
+  const [disk, expected] = [diskWith([4]), diskWith([4])];
+  disk.writeFileAtomic(`${DIRECTORY}/${offsetName(3)}.txnindex`, Buffer.alloc(9), true);
+  for (const it of [disk, expected]) repairFiles(it, ROOT);
+  expect(outcomeOf(disk)).toEqual(outcomeOf(expected));
+});

@@ -6,7 +6,11 @@ import { MemoryDisk } from '../../../src/broker/runtime/disk/memory-disk.ts';
 import { dropsOf, repairFiles } from '../../../src/broker/runtime/offline/repair-directory.ts';
 import { readFlushedEnd, writeFlushedEnd } from '../../../src/broker/storage/flushed-offset.ts';
 import { checkMetadata } from '../../../src/broker/storage/metadata-check.ts';
-import { acceptMetadataLoss, repairMetadata } from '../../../src/broker/storage/metadata-repair.ts';
+import {
+  acceptMetadataLoss,
+  recoverMetadata,
+  repairMetadata,
+} from '../../../src/broker/storage/metadata-repair.ts';
 import {
   findRemovedLogs,
   isMetadataRemoved,
@@ -16,10 +20,13 @@ import {
   snapshotFileName,
 } from '../../../src/broker/storage/snapshot-file.ts';
 import { RecordBatchBuilder } from '../../../src/protocol/records/record-batch-builder.ts';
-import { batchOf, changesOf, newManager, openLog, WALL_MS } from '../log/store.ts';
+import { batchOf, CapturingLogger, changesOf, newManager, openLog, WALL_MS } from '../log/store.ts';
 
 const DIRECTORY = '/data/__cluster_metadata-0';
 const SNAPSHOT = encodeBootstrapCheckpoint([], 0);
+const QUORUM_STATE = Buffer.from(
+  '{"leaderId":1,"leaderEpoch":1,"votedId":-1,"votedDirectoryId":"AAAAAAAAAAAAAAAAAAAAAA","data_version":1}',
+);
 
 /** A batch is its offset, then `e` and its epoch unless that is 1, then `c` (control), `x` (a flipped bit) or `t` (torn). */
 function batch(text: string): Buffer {
@@ -134,9 +141,7 @@ flushDirectorySync __cluster_metadata-0
 it('a repair rewrites a wrong leader-epoch-checkpoint, and the quorum-state of a loss, durably', () => {
   const disk = diskWith('0 1', { flushed: 2, isClean: true });
   disk.writeFileAtomic(`${DIRECTORY}/leader-epoch-checkpoint`, Buffer.from('0\n1\n9 0\n'), true);
-  const state =
-    '{"leaderId":1,"leaderEpoch":1,"votedId":-1,"votedDirectoryId":"AAAAAAAAAAAAAAAAAAAAAA","data_version":1}';
-  disk.writeFileAtomic(`${DIRECTORY}/quorum-state`, Buffer.from(state), true);
+  disk.writeFileAtomic(`${DIRECTORY}/quorum-state`, QUORUM_STATE, true);
   const check = checkMetadata(disk, '/data', true)!;
   expect(changesOf(disk, (it) => repairMetadata(it, check))).toBe(
     'writeFileAtomic leader-epoch-checkpoint true',
@@ -202,6 +207,30 @@ it('a repair reports a loss that only the epoch of the last fsync shows', () => 
   writeFlushedEnd(disk, DIRECTORY, { endOffset: 2, epoch: 2 }, true);
   const check = checkMetadata(disk, '/data', false)!;
   expect(dropsOf(check, [])).toMatchObject([{ startOffset: check.end.endOffset }]);
+});
+
+it('startup neither reports nor changes sound metadata', () => {
+  const [disk, logger] = [diskWith('0 1', { flushed: 2 }), new CapturingLogger()];
+  disk.writeFileAtomic(`${DIRECTORY}/quorum-state`, QUORUM_STATE, true);
+  const check = checkMetadata(disk, '/data', false)!;
+  const changes = changesOf(disk, (it) => recoverMetadata(it, '/data', check, true, logger));
+  expect([changes, logger.lines]).toEqual(['', []]);
+});
+
+it('an offline repair continues after damage to the first batch of the metadata log', () => {
+  const disk = diskWith('0x 1', { flushed: 2 });
+  repairFiles(disk, '/data');
+  expect(checkMetadata(disk, '/data', true)).toMatchObject({ lostEnd: null, damagedSegments: [] });
+});
+
+it('a repair removes a wrong index', () => {
+  const [disk, index] = [
+    diskWith('0 1 | 2', { flushed: 3, isClean: true }),
+    `${DIRECTORY}/${offsetName(0)}.index`,
+  ];
+  disk.writeFileAtomic(index, Buffer.from('0000000100000005', 'hex'), true);
+  repairMetadata(disk, checkMetadata(disk, '/data', true)!);
+  expect(disk.exists(index)).toBe(false);
 });
 
 it('an offline repair changes nothing if no metadata would be left', () => {

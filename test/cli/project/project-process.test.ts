@@ -126,7 +126,9 @@ it('restart keeps the addresses, the variables and the data, and --fresh deletes
   expect(status).not.toContain('topics first');
   await odradek('topics create orders');
   expect((await odradek('rpk cluster info')).stdout).toContain(bootstrapServers.split(':')[1]);
-  const second = JSON.parse((await odradek('restart --json')).stdout);
+  const restarted = await odradek('restart --json');
+  expect(restarted.stderr).not.toContain('discards');
+  const second = JSON.parse(restarted.stdout);
   expect(second).toMatchObject({ bootstrapServers, consoleUrl, schemaRegistryUrl });
   expect(second.pid).not.toBe(first.pid);
   const { stdout: configs } = await odradek('configs describe --broker 1');
@@ -148,6 +150,21 @@ it('restart keeps the addresses, the variables and the data, and --fresh deletes
 
   mkdirSync(join(subfolder, '.git'));
   expect((await odradek('stop')).code).toBe(1);
+});
+
+it('restart fails without a broker, and says that it discards data in memory', async () => {
+  expect((await odradek('restart')).code).toBe(1);
+  await detach('--port 0 --memory');
+  const stderr = expect.stringContaining('the data was in memory, so the restart discards it');
+  expect(await odradek('restart')).toMatchObject({ code: 0, stderr });
+});
+
+it('stop reports a shutdown that fails, and the log stays', async () => {
+  const NODE_OPTIONS = preloading(pathOf('../../fixtures/failing-exit.cjs'));
+  const { pid } = await detach('--port 0 --memory', { NODE_OPTIONS });
+  const { code, stderr } = await odradek('stop');
+  const [, log] = new RegExp(`${pid} did not shut down cleanly: see (.*)`).exec(stderr) ?? [];
+  expect([code, existsSync(log!)]).toEqual([1, true]);
 });
 
 it('a restart leaves the broker running after a mistake in its files, or else says how to get it back', async () => {

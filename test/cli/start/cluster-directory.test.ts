@@ -1,9 +1,10 @@
 /** The commands that take a data directory, on the directory of a local cluster. */
-import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { loadSnapshot } from '../../../src/cli/start/from-snapshot.ts';
 import { startCluster } from '../../../src/index.ts';
+import { makeClusterDirectories } from '../../../src/start/cluster-directories.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { runCommand } from '../run-command.ts';
 
@@ -106,4 +107,11 @@ it("format refuses to turn the cluster's directory into that of a node", async (
   const words = ['format', '-c', file, '-t', 'JiImPahPSx-3hHSsc5pWWw', '--standalone'];
   await expect(runCommand(words)).rejects.toThrow('contains the data directories of other nodes');
   expect(await verify()).toMatchObject({ verdict: 'no damage found in 3 directories' });
+});
+
+// The next startup takes the cluster's size from them, also after an interrupted one.
+it('the directories of all nodes exist before any node starts', () => {
+  rmSync(data, { recursive: true });
+  makeClusterDirectories([1, 2, 3].map(node));
+  expect(readdirSync(data).sort()).toEqual(['broker-1', 'broker-2', 'broker-3']);
 });

@@ -70,3 +70,11 @@ it.each([
   createDataDir(join(folder, 'shop'));
   expect(readdirSync(folder).sort()).toEqual(expected);
 });
+
+it.each(['memory', 'testing'])('a stack refuses --data-dir beside --%s', (option) => {
+  const directory = temporaryDirectory();
+  const file = join(directory, 'compose.yaml');
+  writeFileSync(file, JSON.stringify({ services: { kafka: { image: 'apache/kafka' } } }));
+  const options = { compose: [file], override: [], dataDir: directory, [option]: true };
+  expect(() => composeDataDirs(options)).toThrow('--data-dir does not apply');
+});

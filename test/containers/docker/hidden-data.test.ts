@@ -84,6 +84,18 @@ it.each<[string, object, object, string]>([
     {},
     'queue does not get /bitnami/a.jks',
   ],
+  [
+    "a file of any type in a named volume, outside Kafka's directory",
+    {
+      queue: {
+        ...BITNAMI,
+        volumes: ['data:/bitnami'],
+        environment: { KAFKA_CFG_SSL_KEYSTORE_LOCATION: '/bitnami/a.p12' },
+      },
+    },
+    {},
+    'queue does not get /bitnami/a.p12',
+  ],
 ])('replaces the broker, and warns of %s', (_, services, files, text) => {
   const { outcomes, notes } = plan(services, { ...DATA, ...files });
   expect(outcomes['queue']).toBe('broker, as Kafka 3.6');

@@ -99,6 +99,7 @@ it.each<[string, object, boolean, string | undefined]>([
   ['up', CONFLUENT, true, undefined],
   ['up --scale kafka=1', CONFLUENT, true, undefined],
   ['up -V db', CONFLUENT, true, undefined],
+  ['up --always-recreate-deps app', CONFLUENT, true, undefined],
   ['up -V --always-recreate-deps app', CONFLUENT, true, 'its anonymous volumes are renewed'],
 ])(
   '%s with the broker %j and an anonymous volume (%s) warns that the records go because %s',

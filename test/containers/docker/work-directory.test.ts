@@ -1,7 +1,7 @@
 /** Tests which of the generated files of `odradek compose` stay in the cache. */
-import { existsSync, readdirSync, utimesSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import {
   openWorkDirectory,
   pruneGeneratedFiles,
@@ -43,4 +43,16 @@ it('deletes nothing if the containers cannot be listed', async () => {
   const path = aged(writeGeneratedFile(directory, 'shop', 'a'));
   await pruneGeneratedFiles(directory, () => Promise.reject(new Error('no daemon')));
   expect(readdirSync(directory)).toEqual([basename(path)]);
+});
+
+it('uses a folder that Docker from Snap can read', () => {
+  const home = temporaryDirectory();
+  vi.stubEnv('HOME', home);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const PATH = join(home, 'snap', 'bin');
+  mkdirSync(PATH, { recursive: true });
+  const pathOf = (): string => openWorkDirectory({ PATH, ODRADEK_CACHE: join(home, '.a') }).path;
+  expect(pathOf()).toBe(join(home, '.a', 'compose'));
+  writeFileSync(join(PATH, 'docker'), '');
+  expect(pathOf()).toBe(join(home, 'snap/docker/common/odradek/compose'));
 });

@@ -281,3 +281,60 @@ it('a pending removal ends if its file disappears by itself', () => {
   disk.finish();
   expect(physical.list(ROOT)).toEqual([]);
 });
+
+it('a rename that was applied just before a crash keeps its file', () => {
+  const physical = newDisk();
+  physical.writeFileAtomic(`${ROOT}/b`, Buffer.from('moved'), true);
+  const entries = [{ kind: 'rename', path: 'a', name: 'b' }];
+  physical.writeFileAtomic(JOURNAL, Buffer.from(`${JSON.stringify(entries)}\n`), true);
+  const disk = withPendingChanges(physical, [ROOT]);
+  expect(contentsOf(disk)).toEqual([`${ROOT}/b=moved`]);
+  disk.finish();
+  expect(physical.exists(JOURNAL)).toBe(false);
+});
+
+it('the removal of a directory waits for a removed file that Windows still keeps in it', () => {
+  const physical = newDisk();
+  physical.makeDirectory(`${ROOT}/d`);
+  const disk = withPendingChanges(physical, [ROOT]);
+  vi.spyOn(physical, 'removeDirectory').mockImplementationOnce(() => {
+    throw Object.assign(new Error(), { code: 'ENOTEMPTY' });
+  });
+  disk.removeDirectory(`${ROOT}/d`);
+  expect(contentsOf(disk)).toEqual([]);
+  disk.finish();
+  expect(contentsOf(physical)).toEqual([]);
+});
+
+it('a directory is not renamed while the removal of one of its files is in flight', () => {
+  const physical = newDisk();
+  physical.makeDirectory(`${ROOT}/d`);
+  physical.writeFileAtomic(`${ROOT}/d/a`, Buffer.of(), true);
+  const heldPaths = new Set([`${ROOT}/d/a`]);
+  const disk = mountDisk(physical, { heldPaths }, new Prng(1), [ROOT]);
+  disk.rename(`${ROOT}/d`, `${ROOT}/f`);
+  heldPaths.clear();
+  const requestRemove = vi.spyOn(physical, 'requestRemove').mockImplementationOnce(() => {});
+  disk.requestRemove(`${ROOT}/f/a`, 1);
+  for (let tick = 0; tick < 20; tick++) disk.takeCompletions();
+  physical.requestRemove(...requestRemove.mock.calls[0]!);
+  for (let tick = 0; tick < 20; tick++) disk.takeCompletions();
+  expect(contentsOf(physical)).toEqual([`${ROOT}/f`]);
+});
+
+it('a pending removal of a file is not applied beside its removal in flight', () => {
+  const physical = newDisk();
+  physical.writeFileAtomic(`${ROOT}/a`, Buffer.from('old'), true);
+  const heldPaths = new Set([`${ROOT}/a`]);
+  const disk = mountDisk(physical, { heldPaths }, new Prng(1), [ROOT]);
+  disk.rename(`${ROOT}/a`, `${ROOT}/b`);
+  heldPaths.clear();
+  const requestRemove = vi.spyOn(physical, 'requestRemove').mockImplementationOnce(() => {});
+  disk.requestRemove(`${ROOT}/b`, 1);
+  for (let tick = 0; tick < 20; tick++) disk.takeCompletions();
+  // The late removal would hit this file if it already had the name on disk.
+  disk.writeFileAtomic(`${ROOT}/a`, Buffer.from('new'), true);
+  physical.requestRemove(...requestRemove.mock.calls[0]!);
+  for (let tick = 0; tick < 20; tick++) disk.takeCompletions();
+  expect(contentsOf(physical)).toEqual([`${ROOT}/a=new`]);
+});

@@ -1,8 +1,9 @@
 /** A file that was moved elsewhere is read through its symbolic link, and copied back only to be changed. */
 import { randomBytes } from 'node:crypto';
-import * as fs from 'node:fs';
+import fs from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { normalize } from 'node:path';
-import { beforeEach, expect, it, vi } from 'vitest';
+import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { brokenLinkError } from '../../../../src/broker/log/foreign-entries.ts';
 import { measureEntry } from '../../../../src/broker/runtime/disk/broken-links.ts';
 import { FileDisk } from '../../../../src/broker/runtime/disk/file-disk.ts';
@@ -78,6 +79,7 @@ it.each([0, 70_001, MIB, MIB + 1, 3 * MIB + 12_345])(
     // An interrupted copy may be longer.
     fs.writeFileSync(`${link}.tmp`, Buffer.alloc(sizeBytes + 9));
     const keptBytes = Math.floor(sizeBytes * 0.8);
+    const readSync = vi.spyOn(disk, 'readSync');
     disk.writeSync(disk.open(link, true), sizeBytes, MORE);
     disk.truncate(disk.open(cut, true), keptBytes);
     expect([
@@ -85,6 +87,8 @@ it.each([0, 70_001, MIB, MIB + 1, 3 * MIB + 12_345])(
       fs.readFileSync(cut).equals(content.subarray(0, keptBytes)),
       fs.readFileSync(target).equals(content),
     ]).toEqual([true, true, true]);
+    // A segment may be larger than the memory.
+    expect(Math.max(...readSync.mock.calls.map((it) => it[2].length))).toBeLessThanOrEqual(MIB);
   },
 );
 
@@ -103,11 +107,14 @@ it('a copy is durable before it replaces its link, and its name before the write
 
 it('a copy that fails leaves the link, and the next write copies again', () => {
   const file = disk.open(link, true);
-  vi.spyOn(disk, 'flushSync').mockImplementationOnce(() => {
+  const close = vi.spyOn(disk, 'close');
+  const flush = vi.spyOn(disk, 'flushSync').mockImplementationOnce(() => {
     throw Object.assign(new Error('the disk is full'), { code: 'ENOSPC' });
   });
   expect(() => disk.writeSync(file, 3, MORE)).toThrow(expect.objectContaining({ code: 'ENOSPC' }));
   expect([isLink(link), fs.readdirSync(`${root}/t-0`)]).toEqual([true, [SEGMENT]]);
+  // An open copy would keep its space on the full disk.
+  expect(close.mock.calls).toEqual(flush.mock.calls);
   disk.writeSync(file, 3, MORE);
   expect([textOf(link), textOf(target)]).toEqual(['abcde', 'abc']);
 });
@@ -148,6 +155,27 @@ it.each([
   fs.chmodSync(target, mode);
   disk.writeSync(disk.open(link, true), 3, MORE);
   expect(fs.statSync(link).mode & 0o777).toBe(expected);
+});
+
+it('a segment that was moved to a read-only disk is read there, and copied for a write', async () => {
+  const moved = `${root}/${SEGMENT}`;
+  fs.renameSync(target, moved);
+  fs.rmSync(link);
+  fs.symlinkSync(moved, link, 'file');
+  const { openSync } = fs;
+  const open = vi.spyOn(fs, 'openSync').mockImplementation((path, flags, mode) => {
+    if (path === link && flags !== 'r') throw Object.assign(new Error(), { code: 'EROFS' });
+    return openSync(path, flags, mode);
+  });
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    open.mockRestore();
+    syncBuiltinESMExports();
+  });
+  const file = disk.open(link, true);
+  expect(await read(file)).toBe('abc');
+  disk.writeSync(file, 3, MORE);
+  expect([textOf(link), textOf(moved)]).toEqual(['abcde', 'abc']);
 });
 
 it('a segment that was moved under its name is written in place, with one warning at its first change', () => {
