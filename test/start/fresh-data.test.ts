@@ -120,3 +120,12 @@ it('--fresh says of linked partitions only that it has kept their records', asyn
   expect(stderr.match(/(?<=kept the records in ).*(?=, because)/g)).toEqual([at('b/orders-0')]);
   expect(emptied()).toEqual(['a']);
 });
+
+it.each([
+  [['--fresh', '--yes', 'server.properties'], 'unexpected argument server.properties'],
+  [['--yes'], '--yes requires --fresh'],
+])('start %j deletes nothing', async (words, message) => {
+  const start = runCommand(['start', '--port', '0', '--data-dir', at('a'), ...words]);
+  await expect(start).rejects.toThrow(message);
+  expect(emptied()).toEqual([]);
+});

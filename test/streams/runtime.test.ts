@@ -209,6 +209,7 @@ it('keeps state on disk, and discards it after a reset', async () => {
   expect(await app.reset({ bootstrapServers })).toEqual({
     deletedTopics: ['app-words-changelog', 'app-words-repartition'],
   });
+  expect(await app.reset({ bootstrapServers })).toEqual({ deletedTopics: [] });
   await kafka.produce('input', [{ key: 'k0', value: 'c' }]);
   const third = await start(app, kafka, { stateDir });
   expect(await finalCounts(kafka)).toEqual({ a: '2', b: '1', c: '1' });
@@ -282,7 +283,7 @@ it('commits before its caches hold a whole backlog for an async step', async () 
   expect(await kafka.records('output')).toHaveLength(1000);
 });
 
-it('writes to the new partitions of an output topic that has grown', async () => {
+it('writes to the new partitions of an output topic, and fails if an input topic has grown', async () => {
   const kafka = await startKafka();
   const client = new Client({ bootstrapServers: kafka.bootstrapServers });
   onTestFinished(() => client.close());
@@ -298,6 +299,10 @@ it('writes to the new partitions of an output topic that has grown', async () =>
   await kafka.produce('input', lines('after'));
   const records = await Promise.race([kafka.records('output', { count: 2 }), running.closed]);
   expect(records).toMatchObject([{ partition: 1 }, { partition: 2 }]);
+  await new Admin(client).topics.addPartitions([{ name: 'input', count: 9 }]);
+  await expect((run.mock.contexts[0] as Instance).monitor.run([])).rejects.toThrow(
+    'topic "input" has grown',
+  );
 });
 
 it('reports why a window stays open, and that a joined topic uses a different partitioner', async () => {

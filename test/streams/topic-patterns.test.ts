@@ -38,6 +38,12 @@ it('all instances follow a new and a deleted topic, and keep their state', async
     await processed(kafka, name);
     expect(await latest(kafka)).toEqual({ k0: count, k1: count });
   };
+  const inputs = () =>
+    instances.map((it) =>
+      it.status().tasks.flatMap((task) => task.inputs.map(({ topic }) => topic)),
+    );
+  // A later rebalance would find the new topic without the monitor.
+  await expect.poll(inputs, WAIT_OPTIONS).toEqual([['orders-eu'], ['orders-eu']]);
   await produce('orders-eu', '1');
   await topics.createOne({ name: 'orders-us', partitions: 2 });
   await (run.mock.contexts[1] as Instance).monitor.run([]);
@@ -45,9 +51,5 @@ it('all instances follow a new and a deleted topic, and keep their state', async
   await unlessFailed(kafka.group('app').caughtUp());
   await topics.delete(['orders-eu']);
   await produce('orders-us', '3');
-  const inputs = () =>
-    instances.map((it) =>
-      it.status().tasks.flatMap((task) => task.inputs.map(({ topic }) => topic)),
-    );
   await expect.poll(inputs, WAIT_OPTIONS).toEqual([['orders-us'], ['orders-us']]);
 });

@@ -75,3 +75,24 @@ it.each(['../notes.txt', 't-0/../../notes.txt', '..\\notes.txt', '..', '.', ''])
     expect(readFileSync(join(top, 'notes.txt'), 'utf8')).toBe('mine');
   },
 );
+
+it.each([
+  [['meta.properties'], 'odradek-snapshot.json', '"takenAtMs": 7'],
+  [['meta.properties', 'odradek-snapshot.json'], 'odradek-snapshot.json', 'sent'],
+  [
+    ['broker-1/meta.properties', 'broker-1/odradek-snapshot.json'],
+    'broker-1/odradek-snapshot.json',
+    'sent',
+  ],
+])('a download of %j has the one manifest %s', async (paths, manifest, text) => {
+  const directory = temporaryDirectory();
+  const files = paths.map((path) => ({ path, sizeBytes: 4 }));
+  const api = {
+    call: async () => ({ files, takenAtMs: 7 }),
+    download: () => [Buffer.from('sent')],
+  };
+  await downloadSnapshot(api as never, 1, directory);
+  const names = readdirSync(directory, { recursive: true, encoding: 'utf8' });
+  expect(names.filter((it) => it.endsWith('.json'))).toEqual([join(manifest)]);
+  expect(readFileSync(join(directory, manifest), 'utf8')).toContain(text);
+});

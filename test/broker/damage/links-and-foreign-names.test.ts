@@ -248,6 +248,7 @@ it('dump-log reads the segments of a stray partition, and passes over a broken l
   breakLink(`${stray}/${FIRST}.log`);
   const { stdout } = await runCommand(['dump-log', at(stray)]);
   expect(String(stdout).match(/(?<=baseOffset=)\d+/g)).toEqual(['1', '2']);
+  expect(process.exitCode).toBeUndefined();
 });
 
 it("startup and --fresh keep a user's files whose names a broker uses only inside a log", async () => {

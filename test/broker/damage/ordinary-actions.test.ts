@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { startBroker, startCluster } from '../../../src/index.ts';
+import { buildProgram, Odradek } from '../../cli/program-process.ts';
 import { runCommand } from '../../cli/run-command.ts';
 import { until } from '../../support/until.js';
 
@@ -151,6 +152,16 @@ describe.each([1, 3])('the data directory of %i broker(s)', (brokers) => {
         copy('stopped', remove(/^partition\.metadata$|-checkpoint$/)),
       );
       expect(await kafka.run('consume t --from-beginning --exit --format %s')).toBe('abc');
+    });
+
+    it('starts over with an error in its log if every .log file is gone', async () => {
+      await buildProgram();
+      const directory = copy('stopped', remove(/\.log$/));
+      const broker = new Odradek(['start', '--port', '0', '--data-dir', directory]);
+      onTestFinished(() => void broker.kill());
+      await broker.serving();
+      await broker.stop();
+      expect(broker.output).toContain(`Every .log file in ${directory} is missing or empty`);
     });
 
     it('is refused without its metadata log while it has records', async () => {

@@ -1,11 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
-import { isUuid } from '../../../src/base/uuid.ts';
+import { isUuid, ZERO_UUID } from '../../../src/base/uuid.ts';
 import { MemoryDisk } from '../../../src/broker/runtime/disk/memory-disk.ts';
 import { decodeSnapshot } from '../../../src/broker/storage/snapshot-file.ts';
 import {
   bootstrapRecords,
+  checkMetaProperties,
+  formatLogDirs,
   openStorage,
   readBootstrapRecords,
   type Storage,
@@ -302,4 +304,23 @@ describe('readBootstrapRecords', () => {
     put(disk, '/d1/bootstrap.checkpoint', fixture('bootstrap.checkpoint').subarray(0, 200));
     expect(() => readBootstrapRecords(disk, '/d1')).toThrow('/d1/bootstrap.checkpoint is damaged');
   });
+});
+
+it('formatting does not overwrite a meta.properties that cannot be parsed', () => {
+  const disk = new MemoryDisk();
+  put(disk, '/d1/meta.properties', 'version=1');
+  const options = { nodeId: 1, logDirs: ['/d1'], metadataLogDir: '/d1', clusterId: 'other' };
+  const format = { bootstrapRecords: [], voters: null };
+  expect(() =>
+    formatLogDirs(disk, { ...options, refusesFormatted: false }, format, () => ZERO_UUID, WALL_MS),
+  ).toThrow(StorageError);
+  expect(text(disk, '/d1/meta.properties')).toBe('version=1');
+});
+
+it.each([1, 3])('a node.id with one changed bit ends as the configured id %i', (nodeId) => {
+  const [disk, path] = [new MemoryDisk(), '/d1/meta.properties'];
+  open(disk);
+  put(disk, path, text(disk, path).replace('node.id=1', 'node.id=3'));
+  expect(checkMetaProperties(disk, '/d1', nodeId)).toContain('checksum');
+  expect(text(disk, path)).toContain(`node.id=${nodeId}`);
 });

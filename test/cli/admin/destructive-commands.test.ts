@@ -317,6 +317,11 @@ it.each<Row>([
     `${STREAMS_RESET} --group app ${REWIND} ${ONE_TOPIC} --execute`,
     'app/lines-0=0 -app-a-changelog-0',
   ],
+  [
+    `${STREAMS_RESET} --group app ${REWIND} --delete-internal-topic typo --execute`,
+    'app/lines-0=0',
+    'failed because the topics do not exist',
+  ],
   [`${STREAMS_RESET} --group app ${REWIND} ${INTERNAL} --dry-run`, NOTHING],
   [`${STREAMS_RESET} --group live ${REWIND} ${INTERNAL} --execute`, NOTHING, 'is inactive'],
   [`${STREAMS_RESET} --group typo ${REWIND} ${ONE_TOPIC} --execute`, NOTHING],
@@ -354,3 +359,11 @@ it.each<Row>([
   [`${REMOVE} --topic lines <<< y\ny\n`, `${OF_ORDERS} -lines/User:ann -lines/User:bob`],
   [REMOVE, NOTHING, 'add --force'],
 ])('%j changes "%s"', check);
+
+// A failed lookup has the offset -1, like one that finds every record older.
+it('delete-records deletes nothing if it cannot look up the time', async () => {
+  const fault = kafka.faults.add({ api: 'ListOffsets', error: 'UNKNOWN_SERVER_ERROR' });
+  const output = await run(`${RECORDS} orders --before-time 100000`).finally(() => fault.remove());
+  expect(await stateOf()).toEqual(before);
+  expect(output).toContain('offsets of orders-0');
+});

@@ -175,7 +175,7 @@ export const DELETING_AREAS: readonly Area[] = [
     },
     tests: anyOf(
       'test/cli/(admin/(destructive-|dry-runs)|groups/streams-groups|kafka-tools/kafka-tools)',
-      'test/(console/console-server|streams/runtime(\\.|/delivery)|testing/vitest\\.)',
+      'test/(console/console-server|streams/(runtime\\.|runtime/delivery|topic-patterns)|testing/vitest\\.)',
     ),
   },
 ];

@@ -35,7 +35,7 @@ const config = {
   fakeTimers: {},
 };
 Object.assign(globalThis, {
-  __vitest_worker__: { config, metaEnv: process.env },
+  __vitest_worker__: { config, metaEnv: process.env, providedContext: {} },
 });
 
 const urlOf = (path: string): string => pathToFileURL(join(root, path)).href;
