@@ -5,7 +5,7 @@ import type { ApiName } from '../../../simulator/messages.ts';
 import { isMessage, valuesAt } from '../step.ts';
 import { type Accepted, type Exchange, earlier, parent, requested, type Scene } from './entry.ts';
 import { BATCHES, lowWatermarks } from './records.ts';
-import { CRASH, isOffset } from './share-history.ts';
+import { areStructs, CRASH, FETCHED_PATHS, isOffset } from './share-history.ts';
 
 const EPOCH_ERRORS = ['FENCED_LEADER_EPOCH', 'UNKNOWN_LEADER_EPOCH'];
 const RESULTS_OF_VALIDATION = ['NONE', 'INVALID_TIMESTAMP', 'INVALID_RECORD', 'MESSAGE_TOO_LARGE'];
@@ -82,6 +82,27 @@ function isHeldAtNewLeader(scene: Scene): boolean {
   );
 }
 
+/** Returns whether the producer starts its sequence again, and had at least two batches before the restart. */
+function repeatsBatchOverRestart(scene: Scene): boolean {
+  const own = earlier(scene, 'Produce').filter(
+    ({ step, index }) => step.actor === scene.exchange.step.actor && index < scene.restartIndex,
+  );
+  return own.length > 1 && requested(scene, `${BATCHES}.sequence`).includes('zero');
+}
+
+/** Returns whether a sequence with a restart has set a start offset beyond the records that it had produced. */
+function hasStartBeyondEnd(scene: Scene): boolean {
+  const countBefore = (index: number): number =>
+    earlier(scene, 'Produce')
+      .filter((it) => it.index < index)
+      .flatMap(({ step }) => valuesAt(step.request, `${BATCHES}.records`)).length;
+  const isBeyond = ({ step, index }: Exchange): boolean =>
+    valuesAt(step.request, 'topics.partitions.startOffset').some(
+      (it) => Number(it) > countBefore(index),
+    );
+  return scene.restartIndex >= 0 && earlier(scene, 'AlterShareGroupOffsets').some(isBeyond);
+}
+
 export const CLUSTER_DIFFERENCES: readonly Accepted[] = [
   {
     name: 'endpoints-of-all-brokers',
@@ -113,6 +134,40 @@ export const CLUSTER_DIFFERENCES: readonly Accepted[] = [
       const startOffset = Math.max(...lowWatermarks(scene).map(Number));
       return scene.restartIndex >= 0 && isOffset(baseOffset) && Number(baseOffset) < startOffset;
     },
+    endsSequence: true,
+  },
+  {
+    name: 'earlier-batch-after-restart',
+    reason:
+      "After a restart, Kafka knows only a producer's last batch. Its error for an earlier one makes clients write that batch again.",
+    manual: 'retries an earlier batch after a broker restart',
+    apis: ['Produce'],
+    paths: ['responses.partitionResponses.errorCode', 'outcome'],
+    values: [
+      ['OUT_OF_ORDER_SEQUENCE_NUMBER', 'NONE'],
+      ['connection closed', 'connection kept'],
+    ],
+    when: repeatsBatchOverRestart,
+  },
+  {
+    name: 'share-start-beyond-end-after-restart',
+    reason:
+      'In a new leader epoch, Odradek takes a start offset beyond the log for a loss of records, and moves it back. Kafka skips the records up to it.',
+    manual: "A share group's start offset is beyond the log end after a restart",
+    apis: ['DescribeShareGroupOffsets', 'ShareFetch'],
+    paths: [
+      ...FETCHED_PATHS,
+      'groups.topics.partitions.startOffset',
+      'groups.topics.partitions.leaderEpoch',
+      'groups.topics.partitions.lag',
+    ],
+    values: (scene) => {
+      const { path, kafka, odradek } = scene.difference;
+      if (scene.exchange.step.api === 'ShareFetch') return areStructs(scene);
+      const [lower, higher] = path.endsWith('lag') ? [kafka, odradek] : [odradek, kafka];
+      return Number(lower) < Number(higher) && isOffset(higher) && typeof lower === 'number';
+    },
+    when: hasStartBeyondEnd,
     endsSequence: true,
   },
   {

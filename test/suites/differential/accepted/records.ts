@@ -53,6 +53,12 @@ function isBeyondRecords(scene: Scene, side: 'kafka' | 'odradek'): boolean {
   );
 }
 
+/** Returns whether a response in a session omits a topic or a partition for which Kafka has records. */
+function omitsRecords({ difference: { kafka, odradek } }: Scene): boolean {
+  const records = [...valuesAt(kafka, 'records'), ...valuesAt(kafka, 'partitions.records')];
+  return odradek === undefined && records.length > 0;
+}
+
 /** Returns whether a batch has an epoch below that of a new idempotent producer, or of a new transactional id. */
 function hasEpochBelowFirst(scene: Scene): boolean {
   const epochs = earlier(scene, 'InitProducerId', 'EndTxn')
@@ -176,8 +182,13 @@ export const RECORD_DIFFERENCES: readonly Accepted[] = [
       "Odradek reports one partition's error at once, without waiting for the check of another's transactions after a restart. The next fetch has their records.",
     manual: 'has an error for one partition, and is the first to read',
     apis: ['Fetch'],
-    paths: ['responses.partitions.records', 'responses.partitions.abortedTransactions'],
-    values: (scene) => isBeyondRecords(scene, 'kafka'),
+    paths: [
+      'responses',
+      'responses.partitions',
+      'responses.partitions.records',
+      'responses.partitions.abortedTransactions',
+    ],
+    values: (scene) => isBeyondRecords(scene, 'kafka') || omitsRecords(scene),
     when: (scene) =>
       scene.restartIndex >= 0 &&
       requested(scene, 'isolationLevel').includes(READ_COMMITTED) &&
@@ -272,6 +283,16 @@ export const RECORD_DIFFERENCES: readonly Accepted[] = [
       lowWatermarks(scene).some(
         (start) => Number(start) > 0 && Number(start) <= Number(parent(scene).odradek['offset']),
       ),
+  },
+  {
+    name: 'time-before-large-record',
+    reason:
+      'A search by time skips deleted batches, and one that has waited after a restart applies no limit. Kafka fails on their large records.',
+    manual: 'a deleted record above `max.decompressed.message.bytes`',
+    apis: ['ListOffsets'],
+    paths: ['topics.partitions.errorCode'],
+    values: [['INVALID_RECORD', 'NONE']],
+    when: (scene) => scene.restartIndex >= 0 || lowWatermarks(scene).some((it) => Number(it) > 0),
   },
   {
     name: 'recompressed-without-epoch',
