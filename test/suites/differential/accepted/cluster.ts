@@ -117,22 +117,30 @@ export const CLUSTER_DIFFERENCES: readonly Accepted[] = [
   {
     name: 'retry-after-deleted-records',
     reason:
-      'At a restart, Kafka forgets a producer whose batches have all been deleted, and then writes a retry again.',
+      'At a restart, Kafka forgets a producer whose batches have all been deleted, and then writes a retry again, or refuses the next batch of an open transaction.',
     manual: 'retries a batch after DeleteRecords has emptied the partition',
     apis: ['Produce'],
     paths: [
       'responses.partitionResponses.baseOffset',
       'responses.partitionResponses.logAppendTimeMs',
+      'responses.partitionResponses.errorCode',
     ],
-    // The response for a duplicate has the original batch's timestamp.
-    values: ({ difference: { path, kafka, odradek } }) =>
-      path.endsWith('baseOffset')
-        ? isOffset(kafka) && isOffset(odradek) && Number(odradek) < Number(kafka)
-        : kafka === -1 && /^(time\+\d+|now)$/.test(String(odradek)),
+    values: ({ difference: { path, kafka, odradek } }) => {
+      if (path.endsWith('errorCode'))
+        return kafka === 'OUT_OF_ORDER_SEQUENCE_NUMBER' && odradek === 'NONE';
+      if (path.endsWith('baseOffset'))
+        return isOffset(kafka) && isOffset(odradek) && Number(odradek) < Number(kafka);
+      // The response for a duplicate has the original batch's timestamp.
+      return kafka === -1 && /^(time\+\d+|now)$/.test(String(odradek));
+    },
     when: (scene) => {
       const { baseOffset } = parent(scene).odradek;
       const startOffset = Math.max(...lowWatermarks(scene).map(Number));
-      return scene.restartIndex >= 0 && isOffset(baseOffset) && Number(baseOffset) < startOffset;
+      const isRefused = scene.difference.path.endsWith('errorCode');
+      const hasCause = isRefused
+        ? startOffset > 0 && requested(scene, `${BATCHES}.transactional`).includes(true)
+        : isOffset(baseOffset) && Number(baseOffset) < startOffset;
+      return scene.restartIndex >= 0 && hasCause;
     },
     endsSequence: true,
   },
