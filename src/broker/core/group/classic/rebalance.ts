@@ -68,7 +68,8 @@ export function prepareRebalance(d: Decision, group: ClassicGroup): void {
       0,
     );
     d.soft.timers.schedule(group.joinTimer, d.nowMs + initialRebalanceDelayMs);
-  } else if (hasAllMembersJoined(group)) {
+  } else if (hasAllMembersJoined(group) || group.memberById.size === 0) {
+    // Without members, the rebalance timeout is 0, so even a pending member is not awaited.
     completeJoinPhase(d, group);
   } else {
     d.soft.timers.schedule(group.joinTimer, d.nowMs + groupRebalanceTimeoutMs(group));
