@@ -133,7 +133,7 @@ export class Operator {
           throw new Error(sentence);
       }
     }
-    for (const { name, partitions } of image.topicsById.values()) {
+    for (const { name, topicId, partitions } of image.topicsById.values()) {
       for (const [
         index,
         { leader, isr, replicas, addingReplicas, removingReplicas },
@@ -141,6 +141,15 @@ export class Operator {
         const isMoving = addingReplicas.length + removingReplicas.length > 0;
         if (leader < 0 || isr.length < replicas.length || isMoving)
           return `${name}-${index}: the leader is ${leader}, and the ISR is [${isr}] of [${replicas}]`;
+        // A replica reports its losses when it learns that it is in sync, and the judge must still know their cause.
+        const unaware = replicas.find((id) => {
+          const known = machines.node(id).sim.broker.image.topicsById.get(topicId)?.partitions[
+            index
+          ];
+          return known?.replicas.includes(id) === true && !known.isr.includes(id);
+        });
+        if (unaware !== undefined)
+          return `${name}-${index}: node ${unaware} has not learned that it is in sync`;
       }
     }
     return undefined;
