@@ -169,6 +169,8 @@ export class Faults {
     }
     this.stage.note(`killing node ${nodeId}`);
     this.stage.machines.kill(nodeId);
+    // Startup can take damage for an offset gap, and the records after it may not have been replicated.
+    if (this.stage.isDamaged) this.stage.judge.findings.beforeFault(this.stage.readDisks());
   }
 
   private losePower(nodeIds: readonly number[]): void {

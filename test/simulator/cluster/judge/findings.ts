@@ -36,7 +36,7 @@ export class Findings {
   private readonly shortened: Set<string> = new Set();
   /** The disks after each fault that has replaced or emptied directories of a node. */
   private replacements: { readonly nodeId: number; readonly disks: Disks }[] = [];
-  /** The offsets that a replica had before a fault, and another one lacked, such as `2 orders-0 17`. */
+  /** The last offsets of the batches that a replica had before a fault, and another one lacked, such as `2 orders-0 17`. */
   private readonly unreplicated: Set<string> = new Set();
   private readonly reported: Set<string> = new Set();
   private losses: Loss[] = [];
@@ -55,8 +55,9 @@ export class Findings {
       const { copies } = disks.of(name);
       const endOffset = Math.min(...copies.map((it) => it.endOffset));
       for (const copy of copies)
-        for (let offset = endOffset; offset < copy.endOffset; offset++)
-          this.unreplicated.add(`${copy.nodeId} ${name} ${offset}`);
+        for (const { lastOffset } of copy.batches)
+          if (lastOffset >= endOffset)
+            this.unreplicated.add(`${copy.nodeId} ${name} ${lastOffset}`);
     }
   }
 
