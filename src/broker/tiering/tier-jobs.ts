@@ -115,6 +115,8 @@ export class TierJobs {
     const job = this.jobs().find((it) => it.requestId === requestId);
     if (job === undefined) return;
     if (Buffer.isBuffer(result)) this.endStep(job);
+    // The deletion of a topic removes the file that its upload is about to read.
+    else if (this.mustAbandon(job)) this.abandon(job);
     else this.fail(job, result.message);
   }
 

@@ -36,6 +36,20 @@ describe('an upload', () => {
     ]);
   });
 
+  it('ends without a warning if its topic is deleted', () => {
+    const bench = new TieredBench();
+    const { store, sim } = bench;
+    store.holds = ({ key }) => key.endsWith('.log');
+    bench.fill([['a']]);
+    sim.runUntil(() => store.requests.length > 0, 'the upload');
+    sim.requestOnce('DeleteTopics', 5, { topicNames: ['t'], timeoutMs: 1000 });
+    sim.runUntil(() => !sim.disk.exists('/data/t-0'), 'the deletion');
+    store.holds = () => false;
+    sim.runUntil(() => store.requests.some(({ kind }) => kind === 'delete'), 'the cleanup');
+    expect(sim.linesWith('cannot upload')).toEqual([]);
+    sim.runUntil(() => store.objects.size === 0, 'an empty store');
+  });
+
   it('survives an outage, and leaves no objects of its failed attempts', () => {
     const bench = new TieredBench();
     bench.store.failureProbability = 1;
