@@ -103,6 +103,19 @@ function hasStartBeyondEnd(scene: Scene): boolean {
   return scene.restartIndex >= 0 && earlier(scene, 'AlterShareGroupOffsets').some(isBeyond);
 }
 
+/** Returns whether a JoinGroup has failed between the last consumer's departure from the group and the restart. */
+function followsUnfinishedJoin(scene: Scene): boolean {
+  const [groupId] = requested(scene, 'groupId');
+  const before = earlier(scene, 'ConsumerGroupHeartbeat', 'JoinGroup').filter(
+    ({ step, index }) => step.request['groupId'] === groupId && index < scene.restartIndex,
+  );
+  const lastAt = before.findLastIndex(({ kafka }) => kafka['errorCode'] === 'NONE');
+  return (
+    before[lastAt]?.step.request['memberEpoch'] === -1 &&
+    before.slice(lastAt + 1).some(({ step }) => step.api === 'JoinGroup')
+  );
+}
+
 export const CLUSTER_DIFFERENCES: readonly Accepted[] = [
   {
     name: 'endpoints-of-all-brokers',
@@ -275,6 +288,16 @@ export const CLUSTER_DIFFERENCES: readonly Accepted[] = [
       return kafka === 'NOT_LEADER_OR_FOLLOWER' && EPOCH_ERRORS.includes(String(odradek));
     },
     when: ({ setup }) => setup.nodeCount > 1,
+  },
+  {
+    name: 'replaced-group-after-restart',
+    reason:
+      'If a JoinGroup replaces an empty consumer group without joining, Kafka does not store that, so the consumer group returns at a restart. Only a member that has left notices.',
+    apis: ['ConsumerGroupHeartbeat'],
+    paths: ['errorCode'],
+    values: [['UNKNOWN_MEMBER_ID', 'GROUP_ID_NOT_FOUND']],
+    when: followsUnfinishedJoin,
+    endsSequence: true,
   },
   {
     name: 'group-of-aborted-offsets',

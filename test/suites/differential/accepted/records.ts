@@ -179,7 +179,7 @@ export const RECORD_DIFFERENCES: readonly Accepted[] = [
   {
     name: 'fetch-before-segment-check',
     reason:
-      "Odradek reports one partition's error at once, without waiting for the check of another's transactions after a restart. The next fetch has their records.",
+      "Odradek reports one partition's error at once, without waiting for the check of another's segment after a restart. The next fetch has their records.",
     manual: 'has an error for one partition, and is the first to read',
     apis: ['Fetch'],
     paths: [
@@ -191,7 +191,6 @@ export const RECORD_DIFFERENCES: readonly Accepted[] = [
     values: (scene) => isBeyondRecords(scene, 'kafka') || omitsRecords(scene),
     when: (scene) =>
       scene.restartIndex >= 0 &&
-      requested(scene, 'isolationLevel').includes(READ_COMMITTED) &&
       valuesAt(parent(scene).odradek, 'records').length === 0 &&
       valuesAt(scene.exchange.odradek, 'responses.partitions.errorCode').some(
         (it) => it !== 'NONE',
