@@ -138,6 +138,23 @@ export const TRANSACTION_DIFFERENCES: readonly Accepted[] = [
           requested(scene, 'topics.partitions.timestamp').includes(LATEST_TIMESTAMP),
   },
   {
+    name: 'commit-below-unknown-generation',
+    reason:
+      'Odradek takes every negative generation for a commit without a member, and a consumer group of Kafka only -1. No client sends another.',
+    apis: ['TxnOffsetCommit'],
+    paths: ['topics.partitions.errorCode'],
+    values: [['UNKNOWN_MEMBER_ID', 'NONE']],
+    when: (scene) => {
+      const [generation] = requested(scene, 'generationIdOrMemberEpoch');
+      const actor = /^\$(\w+)\.epoch-1$/.exec(String(generation))?.[1];
+      const hasJoined = scene.history.some(
+        ({ step, kafka }) => step.actor === actor && kafka['errorCode'] === 'NONE',
+      );
+      return actor !== undefined && !hasJoined;
+    },
+    endsSequence: true,
+  },
+  {
     name: 'rejected-marker',
     reason:
       "Kafka leaves a transaction prepared for ever if a partition rejects its marker's epoch. Odradek completes it.",
