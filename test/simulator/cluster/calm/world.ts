@@ -16,6 +16,12 @@ export const ID_EXPIRATION_MS = 6000;
 export const OFFSETS_RETENTION_MS = 60_000;
 /** As in Apache Kafka, a broker recognizes a retry only until the producer id expires. */
 const DELIVERY_TIMEOUT_MS = 5000;
+/**
+ * As in Apache Kafka, a node re-authenticates after 85% of its SASL session, and a broker checks the session when it reads a
+ * request. The other 15% must cover the wait behind earlier requests, which exceeds a second with the slowest fsyncs.
+ */
+const SESSION_MS = 20_000;
+const SESSION_KEY = 'connections.max.reauth.ms';
 
 /** The topic that gets more partitions and other cleanup policies. */
 export const CHANGING_TOPIC = 'changing';
@@ -54,13 +60,14 @@ export function drawCalmWorld(prng: Prng): World {
       removesTombstones: prng.chance(0.5),
     }),
   ];
-  const properties = {
+  const properties: Record<string, string> = {
     ...drawProperties(prng, outline),
     ...EXPIRY,
     // The searches for damage must find none.
     ...(prng.chance(0.3) ? { 'odradek.scrub.interval.ms': '5000' } : {}),
     ...(prng.chance(0.3) ? { 'odradek.read.trust.ms': '0' } : {}),
   };
+  if (Number(properties[SESSION_KEY]) > 0) properties[SESSION_KEY] = String(SESSION_MS);
   const topics = [...drawTopics(prng, outline), ...choices.some(optional, 0.35)];
   return { ...outline, topics, properties };
 }
