@@ -22,7 +22,6 @@ import {
 } from '../../core/transaction/transaction-coordinator.ts';
 import {
   newTransactionHard,
-  repeatsReceipts,
   replay,
   type TransactionHard,
   type TransactionMetadata,
@@ -47,7 +46,7 @@ export class TransactionCore
 {
   readonly activated: TransactionCommand;
   readonly deadline: TransactionCommand;
-  /** These are not hard state, because compaction removes some of them. */
+  /** These are not hard state, because compaction removes them. */
   readonly receipts: MarkerReceipts = new MarkerReceipts();
   private readonly hard: TransactionHard;
   private readonly soft: TransactionSoft;
@@ -101,7 +100,7 @@ export class TransactionCore
     const expired = record.value === null && this.metadataById.get(record.transactionalId);
     if (expired) this.receipts.forget(expired.producerId);
     replay(this.hard, record);
-    for (const receipt of record.receipts?.toReversed() ?? []) this.receipts.add(receipt);
+    for (const receipt of record.receipts ?? []) this.receipts.add(receipt);
     if (record.value?.status === TransactionStatus.COMPLETE_COMMIT && !record.receipts?.length)
       this.receipts.unconfirmed.add(record.value);
   }
@@ -121,11 +120,8 @@ export class TransactionCore
   }
 
   encode(record: TransactionRecord): EncodedRecord {
-    const { value, receipts = [] } = record;
     return encodeTransactionRecord(
-      value !== null && repeatsReceipts(value)
-        ? { ...record, receipts: this.receipts.withEarlier(value.producerId, receipts) }
-        : record,
+      record,
       this.soft.config.transactionVersion,
       this.batchBytesMax() / 2,
     );

@@ -3,8 +3,7 @@
  * coordinator stores the receipts in a tagged field of the CompleteCommit or CompleteAbort record, which Apache Kafka skips.
  *
  * Nothing else identifies a transaction whose marker is lost: the coordinator's state describes only the latest one, and below
- * transaction version 2, consecutive transactions share a producer epoch. Compaction keeps only the last record of
- * a transactional id, so the later records of such a producer repeat its receipts.
+ * transaction version 2, consecutive transactions share a producer epoch.
  */
 import type { Uuid } from '../../../base/uuid.ts';
 import { WireReader } from '../../../protocol/wire-reader.ts';
@@ -30,10 +29,8 @@ export type MarkerReceipt = ProducerPartition & TransactionRange & { readonly is
 export const RECEIPT_BYTES = 49;
 /** A shard remembers at least this many receipts, and at most twice as many. */
 const GENERATION_SIZE = 5000;
-/** Bounds the size of a record. The latest markers are the ones that may not be flushed yet. */
-const REPEATED_RECEIPTS_MAX = 100;
 
-/** Receipts by producer id and partition, oldest first. */
+/** Receipts by producer id and partition. */
 type Generation = Map<number, Map<string, MarkerReceipt>>;
 
 /** The latest receipt of each producer and partition. A missing receipt proves nothing. */
@@ -47,7 +44,7 @@ export class MarkerReceipts {
   add(receipt: MarkerReceipt): void {
     const own = this.newer.get(receipt.producerId) ?? new Map<string, MarkerReceipt>();
     const key = partitionKey(receipt);
-    if (!own.delete(key)) this.newerCount++;
+    if (!own.has(key)) this.newerCount++;
     this.newer.set(receipt.producerId, own.set(key, receipt));
     if (this.newerCount < GENERATION_SIZE) return;
     this.older = this.newer;
@@ -59,18 +56,6 @@ export class MarkerReceipts {
     const { producerId } = subject;
     const key = partitionKey(subject);
     return this.newer.get(producerId)?.get(key) ?? this.older?.get(producerId)?.get(key);
-  }
-
-  /** Returns a record's own receipts, followed by the producer's earlier ones, newest first. */
-  withEarlier(producerId: number, receipts: readonly MarkerReceipt[]): MarkerReceipt[] {
-    const stored = new Map(receipts.map((it) => [partitionKey(it), it]));
-    for (const generation of [this.newer, this.older]) {
-      for (const [key, receipt] of [...(generation?.get(producerId) ?? [])].reverse()) {
-        if (stored.size >= REPEATED_RECEIPTS_MAX) break;
-        if (!stored.has(key)) stored.set(key, receipt);
-      }
-    }
-    return [...stored.values()];
   }
 
   /** Removes the receipts of a producer whose transactional id has expired. */

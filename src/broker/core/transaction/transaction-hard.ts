@@ -4,7 +4,6 @@
  * It holds only the last record of each transactional id, so any legal compaction of the log rebuilds it. A tombstone
  * for an unknown id changes nothing. `replay` is its only writer.
  */
-import { TransactionVersion } from '../../../protocol/first-versions.ts';
 import type { MarkerReceipt } from './marker-receipts.ts';
 
 /** The timeout of a two-phase commit transaction (KIP-939): the maximum value, which means that it never times out. */
@@ -76,7 +75,7 @@ export type TransactionRecord = {
   readonly transactionalId: string;
   /** The transaction's metadata, or null for the tombstone of an expired transactional id. */
   readonly value: TransactionMetadata | null;
-  /** The receipts for the markers of the transaction that this record completes. A stored record may add earlier ones. */
+  /** The receipts for the markers of the transaction that this record completes. */
   readonly receipts?: readonly MarkerReceipt[];
 };
 
@@ -103,16 +102,4 @@ export function hasPartition(
     if (added.topic === topic) return added.partitions.includes(partition);
   }
   return false;
-}
-
-/** Returns whether a leader could take an earlier transaction of the same producer epoch for the one in this state. */
-export function repeatsReceipts({
-  status,
-  clientTransactionVersion,
-}: TransactionMetadata): boolean {
-  // The coordinator's own abort has the cluster's transaction version, whatever the producer uses.
-  if (status === TransactionStatus.PREPARE_ABORT) return true;
-  return (
-    status !== TransactionStatus.EMPTY && clientTransactionVersion < TransactionVersion.EPOCH_BUMP
-  );
 }

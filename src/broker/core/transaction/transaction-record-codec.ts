@@ -31,13 +31,8 @@ import {
 
 const KEY_TYPE_TRANSACTION_LOG = 0;
 const VALUE_VERSION_MAX = 1;
-/** An upper bound for a topic's two lengths and its tag count. */
-const TOPIC_OVERHEAD_BYTES = 8;
 
-/**
- * Omits the receipts that do not fit into `receiptBytesMax` beside the key and the partitions, because a record that is too
- * large for the log would never succeed.
- */
+/** Omits the receipts beyond `receiptBytesMax`, because a completion that is too large for the log would never succeed. */
 export function encodeTransactionRecord(
   record: TransactionRecord,
   transactionVersion: number,
@@ -48,10 +43,8 @@ export function encodeTransactionRecord(
   key.int16(KEY_TYPE_TRANSACTION_LOG);
   writeTransactionLogKey(key, { transactionalId }, 0);
   const version = transactionVersion >= TransactionVersion.TAGGED_FIELDS ? 1 : 0;
-  let freeBytes = receiptBytesMax - key.sizeBytes;
-  for (const { topic, partitions } of value?.topics ?? [])
-    freeBytes -= TOPIC_OVERHEAD_BYTES + topic.length + 4 * partitions.length;
-  const receipts = record.receipts?.slice(0, Math.max(0, freeBytes) / RECEIPT_BYTES) ?? [];
+  const receipts =
+    record.receipts?.slice(0, Math.max(0, receiptBytesMax - key.sizeBytes) / RECEIPT_BYTES) ?? [];
   return {
     key: key.toBuffer(),
     value: value === null ? null : encodeValue(value, receipts, version),

@@ -3,7 +3,6 @@ import { expect } from 'vitest';
 import { offsetName } from '../../../../src/broker/log/file-names.ts';
 import type { Log } from '../../../../src/broker/log/log.ts';
 import { ErrorCode, errorName, isRetriable } from '../../../../src/protocol/error-codes.ts';
-import { decodeBatches } from '../../../../src/protocol/records/decode-batch.ts';
 import { batchSizeBytes } from '../../../../src/protocol/records/record-batch.ts';
 import { requestNode } from '../../../simulator/request-node.ts';
 import { CONTROLLER_PORT, hostOf, SimCluster } from '../../../simulator/sim-cluster.ts';
@@ -19,7 +18,6 @@ export const STATE = '__transaction_state';
 export const OFFSETS = '__consumer_offsets';
 const RETRY_MS = 50;
 const RETRIES_MAX = 400;
-const COMPACTED = { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0' };
 
 /** Node 1 is the only voter. The topics `t`, `other` and the two internal ones have one partition each. */
 export type Layout = { readonly coordinatorId: number; readonly replicas: number[] };
@@ -42,7 +40,6 @@ export class Bench {
       properties: {
         'controller.quorum.voters': `1@${hostOf(1)}:${CONTROLLER_PORT}`,
         'transaction.max.timeout.ms': '60000',
-        'log.cleaner.backoff.ms': '200',
       },
       propertiesOf: (id) =>
         id === 1
@@ -59,10 +56,7 @@ export class Bench {
       [OFFSETS]: replicas,
       [STATE]: [coordinatorId],
     }))
-      createSimClusterTopic(this.cluster, 1, topic, {
-        replicas: [ids],
-        configs: topic === STATE ? { ...configs, ...COMPACTED } : configs,
-      });
+      createSimClusterTopic(this.cluster, 1, topic, { replicas: [ids], configs });
     this.cluster.runFor(500);
     this.init();
   }
@@ -75,13 +69,11 @@ export class Bench {
     return this.cluster.node(this.leaderId).sim.broker.logs.findLog('t', 0)!;
   }
 
-  tryInit(): number {
-    const request = { transactionalId: 'tx', transactionTimeoutMs: 60_000 };
-    return this.adopt(requestNode(this.cluster, this.coordinatorId, 'InitProducerId', 4, request));
-  }
-
   init(): void {
-    this.persist(() => this.tryInit());
+    const request = { transactionalId: 'tx', transactionTimeoutMs: 60_000 };
+    this.persist(() =>
+      this.adopt(requestNode(this.cluster, this.coordinatorId, 'InitProducerId', 4, request)),
+    );
   }
 
   add(topic = 't'): void {
@@ -164,18 +156,6 @@ export class Bench {
   transact(value: string, committed: boolean, topic = 't'): void {
     this.write(value, topic);
     this.end(committed);
-  }
-
-  /** Lets the cleaner remove all but the last record of the coordinator's log. */
-  compactState(): void {
-    const { broker, disk } = this.cluster.node(this.coordinatorId).sim;
-    const log = broker.logs.findLog(STATE, 0)!;
-    log.roll(this.cluster.clock.wallMs);
-    const records = () =>
-      [...log.segments.between(0, Infinity)]
-        .flatMap(({ file }) => decodeBatches(disk.readFile(file.path) ?? Buffer.alloc(0)))
-        .flatMap((batch) => batch.records);
-    this.cluster.runUntil(() => records().length === 1, 'a compacted log');
   }
 
   /** Kills a node, and removes this number of batches from the end of each topic's first segment. */
