@@ -158,6 +158,15 @@ export const CLUSTER_DIFFERENCES: readonly Accepted[] = [
     endsSequence: true,
   },
   {
+    name: 'producer-after-deleted-records',
+    reason: 'For the same reason, only Odradek still describes that producer.',
+    manual: 'DescribeProducers still lists the producer',
+    apis: ['DescribeProducers'],
+    paths: ['topics.partitions.activeProducers'],
+    values: ({ difference: { kafka, odradek } }) => kafka === undefined && isMessage(odradek),
+    when: (scene) => scene.restartIndex >= 0 && lowWatermarks(scene).some((it) => Number(it) > 0),
+  },
+  {
     name: 'earlier-batch-after-restart',
     reason:
       "After a restart, Kafka knows only a producer's last batch. Its error for an earlier one makes clients write that batch again.",
