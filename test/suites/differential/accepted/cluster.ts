@@ -116,6 +116,21 @@ function followsUnfinishedJoin(scene: Scene): boolean {
   );
 }
 
+/** Returns whether the brokers name different leaders, and a classic member has replaced a static consumer since the restart. */
+function followsStaticDowngrade(scene: Scene): boolean {
+  const { exchange, restartIndex, sent } = scene;
+  const instanceIds = earlier(scene, 'ConsumerGroupHeartbeat')
+    .filter(({ kafka }) => kafka['errorCode'] === 'NONE')
+    .map(({ step }) => step.request['instanceId']);
+  const isReplacement = (step: unknown): boolean =>
+    valuesAt(step, 'request.groupInstanceId').some((it) => it !== null && instanceIds.includes(it));
+  return (
+    restartIndex >= 0 &&
+    exchange.kafka['leader'] !== exchange.odradek['leader'] &&
+    sent.slice(restartIndex).some(isReplacement)
+  );
+}
+
 export const CLUSTER_DIFFERENCES: readonly Accepted[] = [
   {
     name: 'endpoints-of-all-brokers',
@@ -297,6 +312,20 @@ export const CLUSTER_DIFFERENCES: readonly Accepted[] = [
       return kafka === 'NOT_LEADER_OR_FOLLOWER' && EPOCH_ERRORS.includes(String(odradek));
     },
     when: ({ setup }) => setup.nodeCount > 1,
+  },
+  {
+    name: 'leader-of-downgrade-after-restart',
+    reason:
+      'When a static member downgrades a group, Kafka makes another member the leader. Odradek prefers one that has connected since the restart.',
+    manual: 'A static member downgrades a consumer group after a restart',
+    apis: ['JoinGroup'],
+    paths: ['leader', 'members'],
+    values: ({ difference: { path, kafka, odradek } }) =>
+      path === 'leader'
+        ? /#\d+$/.test(String(kafka)) && /^~i\d#\d+$/.test(String(odradek))
+        : [kafka, odradek].includes(undefined) && isMessage(kafka ?? odradek),
+    when: followsStaticDowngrade,
+    endsSequence: true,
   },
   {
     name: 'replaced-group-after-restart',
