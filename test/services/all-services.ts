@@ -58,10 +58,12 @@ export function send(
   const options = { host, port, method, path, headers: { ...typed, ...headers } };
   return new Promise((resolve, reject) => {
     const sent = request(options, (response) => {
-      response.toArray().then((chunks) => {
+      Promise.all([response.toArray(), written]).then(([chunks]) => {
         resolve({ status: response.statusCode!, text: Buffer.concat(chunks).toString() });
       }, reject);
     });
+    // An early response can overtake a large body. If the test ended then, the write would fail without a listener.
+    const written = new Promise((done) => sent.once('finish', done).once('close', done));
     sent.on('error', reject).end(bytes);
   });
 }
