@@ -184,15 +184,16 @@ const programs = {
     const members = [await subscribed(kafka), await subscribed(kafka, { topic: secondTopic })];
     for (const member of members) await fetching(member);
     if (secondTopic === TOPIC) {
-      const received = new Promise((resolve) =>
-        members[1].on(members[1].events.END_BATCH_PROCESS, resolve),
+      // A member that stopped with a response in flight would leave without a commit.
+      const received = members.map(
+        (it) => new Promise((resolve) => it.on(it.events.END_BATCH_PROCESS, resolve)),
       );
       await send(
         kafka,
         TOPIC,
         [0, 1].map((partition) => ({ partition, value: 'a' })),
       );
-      await received;
+      await Promise.all(received);
     }
     await Promise.all(members.map((it) => it.disconnect()));
   },
