@@ -228,8 +228,11 @@ describe('options', () => {
     await using broker = await startTestBroker({ topics: ['orders', 'bills'] });
     expect(await broker.records('orders')).toEqual([]);
     expect(await broker.records('bills')).toEqual([]);
-    const collections = [new Set(['orders']), new Map([['orders', {}]])];
-    for (const topics of ['orders', [{ name: 'orders' }], null, ...collections]) {
+    for (const topics of [new Set(['orders']), new Map([['orders', {}]])]) {
+      await using other = await startTestBroker({ topics } as object);
+      expect(await other.records('orders')).toEqual([]);
+    }
+    for (const topics of ['orders', [{ name: 'orders' }], null, new Set([1])]) {
       await expect(startTestBroker({ topics } as object)).rejects.toThrow(
         'startTestBroker: topics must be an object, such as { orders: { partitions: 3 } }, or an array of names',
       );
