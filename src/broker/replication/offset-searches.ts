@@ -38,6 +38,8 @@ export type OffsetSearch = {
   readonly timestamp: number;
   /** The time limit in the remote tier, or 0 for `remote.list.offsets.request.timeout.ms`. */
   readonly remoteTimeoutMs: number;
+  /** A local search fails at a larger compressed record. */
+  readonly recordBytesMax?: number | null;
 };
 
 /** Returns whether a search must include the remote tier. */
@@ -99,12 +101,12 @@ export class OffsetSearches {
   }
 
   private searchLocally(search: OffsetSearch, log: Log): void {
-    const { timestamp } = search;
+    const { timestamp, recordBytesMax } = search;
     try {
       const found =
         timestamp === MAX_TIMESTAMP
-          ? log.findOffsetOfMaxTimestamp()
-          : log.findOffsetByTimestamp(timestamp);
+          ? log.findOffsetOfMaxTimestamp(recordBytesMax)
+          : log.findOffsetByTimestamp(timestamp, recordBytesMax);
       this.end(search, log.isOffline ? ErrorCode.KAFKA_STORAGE_ERROR : ErrorCode.NONE, found);
     } catch (error) {
       if (error instanceof CheckPending) this.parked.set(search, error);

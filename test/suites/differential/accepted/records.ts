@@ -285,13 +285,12 @@ export const RECORD_DIFFERENCES: readonly Accepted[] = [
   },
   {
     name: 'time-before-large-record',
-    reason:
-      'A search by time skips deleted batches, and one that has waited after a restart applies no limit. Kafka fails on their large records.',
+    reason: 'A search by time skips deleted batches. Kafka fails on their large records.',
     manual: 'a deleted record above `max.decompressed.message.bytes`',
     apis: ['ListOffsets'],
     paths: ['topics.partitions.errorCode'],
     values: [['INVALID_RECORD', 'NONE']],
-    when: (scene) => scene.restartIndex >= 0 || lowWatermarks(scene).some((it) => Number(it) > 0),
+    when: (scene) => lowWatermarks(scene).some((it) => Number(it) > 0),
   },
   {
     name: 'recompressed-without-epoch',
