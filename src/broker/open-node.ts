@@ -4,6 +4,7 @@
  * directories do not match the config.
  */
 
+import { TRANSACTION_STATE_TOPIC_NAME } from '../base/internal-topics.ts';
 import type { BrokerLogger } from '../base/logger.ts';
 import type { Prng } from '../base/prng.ts';
 import { ZERO_UUID } from '../base/uuid.ts';
@@ -13,6 +14,7 @@ import type { KafkaConfig } from './core/config/kafka-config.ts';
 import { latestMetadataVersion } from './core/metadata/features.ts';
 import type { RaftOptions } from './core/raft/raft-command.ts';
 import { DEFAULT_KRAFT_VERSIONS, type VoterEndpoint } from './core/raft/voters/voter-set.ts';
+import { NeededReceipts } from './core/transaction/needed-receipts.ts';
 import { parseCleanShutdown } from './log/checkpoints.ts';
 import type { CleanerOptions } from './log/cleaner/log-cleaner.ts';
 import type { Disk } from './log/disk.ts';
@@ -293,6 +295,7 @@ export function cleanerOptionsOf(config: KafkaConfig): CleanerOptions {
     loadFactor: config.double('log.cleaner.io.buffer.load.factor'),
     ioBufferBytes: config.int('log.cleaner.io.buffer.size'),
     bytesPerSecondMax: config.double('log.cleaner.io.max.bytes.per.second'),
+    pinsOf: (topic) => (topic === TRANSACTION_STATE_TOPIC_NAME ? new NeededReceipts() : undefined),
   };
 }
 

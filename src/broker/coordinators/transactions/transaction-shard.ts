@@ -46,7 +46,7 @@ export class TransactionCore
 {
   readonly activated: TransactionCommand;
   readonly deadline: TransactionCommand;
-  /** These are not hard state, because compaction removes them. */
+  /** These are not hard state, because compaction removes most of them. */
   readonly receipts: MarkerReceipts = new MarkerReceipts();
   private readonly hard: TransactionHard;
   private readonly soft: TransactionSoft;

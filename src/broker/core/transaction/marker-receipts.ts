@@ -66,7 +66,7 @@ export class MarkerReceipts {
   }
 }
 
-function partitionKey({ topicId, partitionIndex }: ProducerPartition): string {
+export function partitionKey({ topicId, partitionIndex }: ProducerPartition): string {
   return `${topicId} ${partitionIndex}`;
 }
 

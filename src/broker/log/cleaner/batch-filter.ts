@@ -49,6 +49,8 @@ import type { SlicePacer } from './slice-pacer.ts';
 
 export type FilterOptions = {
   readonly map: OffsetMap;
+  /** The offsets of the records that stay although a later record has their key. */
+  readonly pinnedOffsets: ReadonlySet<number>;
   readonly transactions: CleanedTransactions;
   readonly producers: ProducerState;
   /** Batches below this offset are fsynced and committed. A power loss or a truncation may remove later ones. */
@@ -170,8 +172,8 @@ export class BatchFilter {
 
   private isKept(areTombstonesDue: boolean): boolean {
     const { cursor } = this;
-    const { map } = this.options;
-    if (cursor.offset > map.latestOffset) return true;
+    const { map, pinnedOffsets } = this.options;
+    if (cursor.offset > map.latestOffset || pinnedOffsets.has(cursor.offset)) return true;
     if (cursor.keySizeBytes < 0) return false;
     if (!map.isNewest(cursor.bytes, cursor.keyStart, cursor.keySizeBytes, cursor.offset))
       return false;

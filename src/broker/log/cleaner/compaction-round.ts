@@ -29,6 +29,7 @@ import { BatchFilter } from './batch-filter.ts';
 import type { LogToClean } from './cleanable.ts';
 import { CleanedTransactions, collectAborted } from './cleaned-transactions.ts';
 import type { OffsetMap } from './offset-map.ts';
+import { findPinnedOffsets, type RecordPins } from './record-pins.ts';
 import { groupSegments } from './segment-groups.ts';
 import { SegmentReader } from './segment-reader.ts';
 import { discardCleaned, flushCleaned, newCleanedSegment, swapIn } from './segment-swap.ts';
@@ -59,6 +60,7 @@ export class CompactionRound {
   /** The offset after the last tombstone or marker that the round has removed. */
   private removedEndOffset = 0;
   private readonly lastMappedOffsets: Map<number, number> = new Map();
+  private pinnedOffsets: ReadonlySet<number> = new Set();
 
   constructor(
     store: LogStore,
@@ -98,7 +100,7 @@ export class CompactionRound {
   /**
    * Runs the compaction round. Returns the offset below which the log is now compacted, or -1 if the round was aborted.
    */
-  *run(): Task<number> {
+  *run(pins: RecordPins | undefined): Task<number> {
     const { log, work, map } = this;
     if (log.isVerified && !(yield* this.verify())) return -1;
     while (!this.isStale && recallRecentBatches(log)) yield 'slice';
@@ -108,6 +110,11 @@ export class CompactionRound {
       throw new ProtocolError('the keys of one batch do not fit in log.cleaner.dedupe.buffer.size');
     }
     const segments = log.segments.all.filter(({ baseOffset }) => baseOffset < endOffset);
+    if (pins !== undefined) {
+      const { input, pacer, decompressedBytesMax } = this;
+      const scan = { segments, endOffset, input, pacer, decompressedBytesMax };
+      this.pinnedOffsets = yield* findPinnedOffsets(pins, scan);
+    }
     const { firstUncleanableOffset } = work;
     const groups = yield* groupSegments(segments, log.config, firstUncleanableOffset, this.pacer);
     const transactions = new CleanedTransactions();
@@ -253,6 +260,7 @@ export class CompactionRound {
     const filter = new BatchFilter(
       {
         map,
+        pinnedOffsets: this.pinnedOffsets,
         transactions,
         producers: log.producers,
         durableEndOffset: Math.min(log.recoveryPoint, log.highWatermark),

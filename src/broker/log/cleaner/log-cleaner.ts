@@ -22,6 +22,7 @@ import { CompactionRound } from './compaction-round.ts';
 import { ControllerClock } from './controller-clock.ts';
 import { KeyHash } from './key-hash.ts';
 import { MAP_ENTRY_BYTES, OffsetMap } from './offset-map.ts';
+import type { RecordPins } from './record-pins.ts';
 import { SlicePacer } from './slice-pacer.ts';
 
 export type CleanerOptions = {
@@ -37,6 +38,8 @@ export type CleanerOptions = {
   readonly ioBufferBytes: number;
   /** log.cleaner.io.max.bytes.per.second */
   readonly bytesPerSecondMax: number;
+  /** Returns new pins for one round, if the topic has any. */
+  readonly pinsOf?: (topic: string) => RecordPins | undefined;
 };
 
 export const defaultCleanerOptions: CleanerOptions = {
@@ -219,7 +222,7 @@ export class LogCleaner {
     const { log, stats } = cleaning;
     const { logger } = this.store;
     try {
-      const endOffset = yield* cleaning.run();
+      const endOffset = yield* cleaning.run(this.options.pinsOf?.(cleaning.log.topic));
       // A truncation during the last swap may have moved the cleaner's checkpoint back.
       if (endOffset < 0 || cleaning.isStale) return;
       log.onCleaned(endOffset);

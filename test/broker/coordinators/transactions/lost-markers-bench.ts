@@ -3,6 +3,7 @@ import { expect } from 'vitest';
 import { offsetName } from '../../../../src/broker/log/file-names.ts';
 import type { Log } from '../../../../src/broker/log/log.ts';
 import { ErrorCode, errorName, isRetriable } from '../../../../src/protocol/error-codes.ts';
+import { decodeBatches } from '../../../../src/protocol/records/decode-batch.ts';
 import { batchSizeBytes } from '../../../../src/protocol/records/record-batch.ts';
 import { requestNode } from '../../../simulator/request-node.ts';
 import { CONTROLLER_PORT, hostOf, SimCluster } from '../../../simulator/sim-cluster.ts';
@@ -18,6 +19,7 @@ export const STATE = '__transaction_state';
 export const OFFSETS = '__consumer_offsets';
 const RETRY_MS = 50;
 const RETRIES_MAX = 400;
+const COMPACTED = { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0' };
 
 /** Node 1 is the only voter. The topics `t`, `other` and the two internal ones have one partition each. */
 export type Layout = { readonly coordinatorId: number; readonly replicas: number[] };
@@ -40,6 +42,7 @@ export class Bench {
       properties: {
         'controller.quorum.voters': `1@${hostOf(1)}:${CONTROLLER_PORT}`,
         'transaction.max.timeout.ms': '60000',
+        'log.cleaner.backoff.ms': '200',
       },
       propertiesOf: (id) =>
         id === 1
@@ -56,7 +59,10 @@ export class Bench {
       [OFFSETS]: replicas,
       [STATE]: [coordinatorId],
     }))
-      createSimClusterTopic(this.cluster, 1, topic, { replicas: [ids], configs });
+      createSimClusterTopic(this.cluster, 1, topic, {
+        replicas: [ids],
+        configs: topic === STATE ? { ...configs, ...COMPACTED } : configs,
+      });
     this.cluster.runFor(500);
     this.init();
   }
@@ -69,11 +75,13 @@ export class Bench {
     return this.cluster.node(this.leaderId).sim.broker.logs.findLog('t', 0)!;
   }
 
-  init(): void {
+  tryInit(): number {
     const request = { transactionalId: 'tx', transactionTimeoutMs: 60_000 };
-    this.persist(() =>
-      this.adopt(requestNode(this.cluster, this.coordinatorId, 'InitProducerId', 4, request)),
-    );
+    return this.adopt(requestNode(this.cluster, this.coordinatorId, 'InitProducerId', 4, request));
+  }
+
+  init(): void {
+    this.persist(() => this.tryInit());
   }
 
   add(topic = 't'): void {
@@ -156,6 +164,17 @@ export class Bench {
   transact(value: string, committed: boolean, topic = 't'): void {
     this.write(value, topic);
     this.end(committed);
+  }
+
+  /** Lets the cleaner compact the coordinator's whole log, and returns the number of records that remain. */
+  compactState(): number {
+    const { broker, disk } = this.cluster.node(this.coordinatorId).sim;
+    const log = broker.logs.findLog(STATE, 0)!;
+    log.roll(this.cluster.clock.wallMs);
+    this.cluster.runUntil(() => log.cleanedEndOffset === log.logEndOffset, 'a compacted log');
+    return log.segments.all
+      .flatMap(({ file }) => decodeBatches(disk.readFile(file.path) ?? Buffer.alloc(0)))
+      .flatMap((batch) => batch.records).length;
   }
 
   /** Kills a node, and removes this number of batches from the end of each topic's first segment. */

@@ -321,6 +321,68 @@ describe.each([-5000, 0, 5000])(
   },
 );
 
+describe("after compaction of the coordinator's log, below transaction version 2", () => {
+  it.each([
+    [true, 'aborts'],
+    [false, 'commits'],
+    [true, 'is fenced'],
+  ])('a lost marker (commit: %s) is restored if the next transaction %s', (isCommit, next) => {
+    const bench = new Bench(1, REMOTE);
+    const reload = (): void => {
+      bench.compactState();
+      bench.crash(3);
+      bench.cluster.restart(3);
+      bench.cluster.start().runFor(500);
+    };
+    bench.transact('a', isCommit);
+    bench.crash(2, { t: 1 });
+    bench.transact('b', true, 'other');
+    reload();
+    bench.add();
+    reload();
+    if (next === 'is fenced') expect(bench.tryInit()).toBe(ErrorCode.CONCURRENT_TRANSACTIONS);
+    else bench.end(next === 'commits');
+    reload();
+    bench.start(2);
+    expect(bench.read()).toEqual(isCommit ? ['a'] : []);
+    expect(bench.doubts()).toEqual([]);
+  });
+
+  it.each([
+    ['kept', false],
+    ['expired', true],
+  ])('open transactions outlast restarts and elections with %s receipts', (_, hasExpired) => {
+    const bench = new Bench(1, REPLICATED);
+    if (hasExpired) onTestFinished(replace(MarkerReceipts.prototype, 'add', () => () => {}));
+    bench.transact('a', true);
+    for (const [value, isCommit] of Object.entries({ b: false, c: true })) {
+      bench.write(value);
+      bench.compactState();
+      for (const nodeId of [4, 2, 3]) {
+        bench.cluster.stopCleanly(nodeId);
+        bench.start(nodeId);
+        bench.cluster.runFor(2000);
+      }
+      bench.end(isCommit);
+    }
+    expect(bench.read()).toEqual(['a', 'c']);
+    expect(bench.doubts()).toEqual([]);
+  });
+});
+
+it.each([
+  [1, 3],
+  [2, 1],
+] as const)('under transaction version %i, compaction keeps %i records', (version, count) => {
+  const bench = new Bench(version, REMOTE);
+  for (const round of ['a', 'b']) {
+    for (const topic of ['t', 'other', 't', 'other']) bench.transact(round, true, topic);
+    bench.write('open');
+    expect(bench.compactState()).toBe(count);
+    bench.end(false);
+  }
+});
+
 it('a single broker whose clock was set back does not abort a committed transaction', () => {
   const bench = new Bench(1);
   const { sim } = bench.cluster.node(1);
