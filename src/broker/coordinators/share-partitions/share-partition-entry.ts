@@ -2,6 +2,7 @@
  * A share partition that this broker leads and a group reads (SharePartitionManager). It is loaded from the share
  * coordinator on first use, and dropped when the broker loses leadership or the group's last session here ends.
  */
+
 import { type Deadline, newDeadline } from '../../../base/collections/deadline-heap.ts';
 import type { Uuid } from '../../../base/uuid.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -13,6 +14,7 @@ import {
 } from '../../core/share-partition/share-partition.ts';
 import type { ReachedEpoch } from '../../core/share-state/reached-epoch.ts';
 import type { ShareStateResult } from '../../core/share-state/share-state-coordinator.ts';
+import { NO_START_OFFSET } from '../../core/share-state/share-state-hard.ts';
 import type { StateBatch } from '../../core/share-state/state-batches.ts';
 import type { Log } from '../../log/log.ts';
 import type { Partition } from '../../replication/partition.ts';
@@ -98,7 +100,9 @@ export class SharePartitionEntry {
     }
     this.stateEpoch = result.stateEpoch;
     const initialOffset = begins === 'earliest' ? log.logStartOffset : log.highWatermark;
-    const startOffset = result.startOffset < 0 ? initialOffset : result.startOffset;
+    // An operator can store any number. As in Kafka, a number below -1 is an offset before the log.
+    const startOffset =
+      result.startOffset === NO_START_OFFSET ? initialOffset : Math.max(result.startOffset, 0);
     this.state = newSharePartition(startOffset, result.stateBatches);
   }
 

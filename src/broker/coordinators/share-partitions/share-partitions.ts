@@ -2,6 +2,7 @@
  * The share partitions of this broker (SharePartitionManager, KIP-932): which member holds which records, and which
  * state changes are being persisted with the share coordinator. It also wakes parked ShareFetch requests.
  */
+
 import { DeadlineHeap } from '../../../base/collections/deadline-heap.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { MetadataImageView } from '../../core/metadata/image.ts';
@@ -18,6 +19,7 @@ import {
 } from '../../core/share-partition/share-partition.ts';
 import { type ShareSession, ShareSessions } from '../../core/share-partition/share-sessions.ts';
 import type { ShareStateResult } from '../../core/share-state/share-state-coordinator.ts';
+import { NO_START_OFFSET } from '../../core/share-state/share-state-hard.ts';
 import type { Log } from '../../log/log.ts';
 import type { TicketOpener } from '../../node/internal-tickets.ts';
 import type { NodeView } from '../../node/node-view.ts';
@@ -142,7 +144,7 @@ export class SharePartitions implements Coordinator, DeadLetterOwner {
   onRead(entry: SharePartitionEntry, result: ShareStateResult): void {
     const { partition } = entry;
     const { begins } = this.settingsOf(entry.groupId);
-    const isNew = result.errorCode === ErrorCode.NONE && result.startOffset < 0;
+    const isNew = result.errorCode === ErrorCode.NONE && result.startOffset === NO_START_OFFSET;
     if (!isNew || typeof begins !== 'object' || partition.log === null) {
       this.load(entry, result, isNew);
       return;

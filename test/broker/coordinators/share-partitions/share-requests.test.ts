@@ -112,6 +112,12 @@ describe('a group without a start offset', () => {
     expect(offsetsOf(member)).toEqual([3]);
   });
 
+  it('starts at the beginning of the log if its stored start offset is below -1', () => {
+    const bench = new Bench({}, -2);
+    bench.produce('a', 'b');
+    expect(offsetsOf(new Member(bench, 'm'))).toEqual([0, 1]);
+  });
+
   it('gets an error, and skips nothing, while the search by time meets a corrupt batch', () => {
     const bench = withOldRecords('by_duration:PT150M');
     const { disk, broker } = bench.sim;

@@ -178,6 +178,21 @@ const OFFSET_DIFFERENCES: readonly Accepted[] = [
       parent(scene).kafka['startOffset'] === -1 && fetchesAtMovingStart(scene).length > 0,
   },
   {
+    name: 'share-start-below-minus-one',
+    reason:
+      'Kafka needs an empty fetch to move a negative start offset to the log start. Odradek delivers those records at once.',
+    apis: ['ShareFetch'],
+    paths: FETCHED_PATHS,
+    values: (scene) => areStructs(scene) && firstAcquired(scene.exchange.kafka) === Infinity,
+    when: (scene) =>
+      earlier(scene, 'AlterShareGroupOffsets').some(
+        (it) =>
+          hasAltered(it, groupOf(scene)) &&
+          valuesAt(it.step.request, 'topics.partitions.startOffset').includes(-2),
+      ),
+    endsSequence: true,
+  },
+  {
     name: 'share-start-chosen-again',
     reason:
       'Kafka chooses a start offset again if it has unloaded the partition before storing one, and skips the records in between.',
