@@ -207,12 +207,14 @@ export const OLDER_GROUP_DIFFERENCES: readonly Accepted[] = [
       'Kafka 3.9 can complete a rebalance between the members of one LeaveGroup, for a member that it removes next.',
     manual: 'removes all its members before',
     apis: ['JoinGroup', 'SyncGroup'],
-    paths: ['errorCode', 'generationId'],
-    values: ({ difference: { path, kafka, odradek } }) =>
-      path === 'generationId'
-        ? Number(kafka) === Number(odradek) + 1
-        : odradek === 'UNKNOWN_MEMBER_ID' &&
-          (kafka === 'NONE' || kafka === 'REBALANCE_IN_PROGRESS'),
+    paths: ['errorCode', 'generationId', 'members'],
+    values: ({ difference: { path, kafka, odradek } }) => {
+      if (path === 'generationId') return Number(kafka) === Number(odradek) + 1;
+      if (path === 'members') return isMessage(kafka) && odradek === undefined;
+      return (
+        odradek === 'UNKNOWN_MEMBER_ID' && (kafka === 'NONE' || kafka === 'REBALANCE_IN_PROGRESS')
+      );
+    },
     when: (scene) =>
       isOlderRelease(scene) && earlierInGroup(scene, 'LeaveGroup').some(hasRemovedSeveral),
     endsSequence: true,

@@ -34,6 +34,18 @@ function missesAbort(scene: Scene): boolean {
   return !request['committed'] && !requested(scene, 'producerEpoch').includes(`$${actor}.epoch`);
 }
 
+/** Returns whether the request's epoch is one behind, as if the latest abort, which was below EndTxn 5, had raised it. */
+function isBehindOldAbort(scene: Scene): boolean {
+  const id = transactionalIdOf(scene, scene.exchange);
+  const last = earlier(scene, 'InitProducerId', 'EndTxn').findLast(
+    (it) => transactionalIdOf(scene, it) === id && it.kafka['errorCode'] === 'NONE',
+  );
+  return (
+    last?.step.request['committed'] === false &&
+    String(requested(scene, 'producerEpoch')[0]).endsWith('.epoch-1')
+  );
+}
+
 /** Returns the earlier batches whose epoch was ahead of their producer's. */
 function forgedBatches(scene: Scene): Message[] {
   return earlier(scene, 'Produce')
@@ -114,7 +126,9 @@ export const TRANSACTION_DIFFERENCES: readonly Accepted[] = [
     apis: ['EndTxn'],
     paths: ['errorCode'],
     values: [['INVALID_TXN_STATE', 'PRODUCER_FENCED']],
-    when: (scene) => requested(scene, 'committed').includes(true) && missesAbort(scene),
+    when: (scene) =>
+      requested(scene, 'committed').includes(true) &&
+      (missesAbort(scene) || isBehindOldAbort(scene)),
   },
   {
     name: 'stable-offset-before-start',
