@@ -3,8 +3,16 @@ import { isDeepStrictEqual } from 'node:util';
 import { ConfigSource } from '../../../../src/protocol/config/config-source.ts';
 import type { ApiName } from '../../../simulator/messages.ts';
 import { isMessage, valuesAt } from '../step.ts';
-import { type Accepted, type Exchange, earlier, parent, requested, type Scene } from './entry.ts';
-import { BATCHES, lowWatermarks } from './records.ts';
+import {
+  type Accepted,
+  type Exchange,
+  earlier,
+  ofDifferingPartition,
+  parent,
+  requested,
+  type Scene,
+} from './entry.ts';
+import { BATCHES, deletedEndOffset } from './records.ts';
 import { areStructs, CRASH, FETCHED_PATHS, isOffset } from './share-history.ts';
 
 const EPOCH_ERRORS = ['FENCED_LEADER_EPOCH', 'UNKNOWN_LEADER_EPOCH'];
@@ -84,9 +92,12 @@ function isHeldAtNewLeader(scene: Scene): boolean {
 
 /** Returns whether the producer starts its sequence again, and had at least two batches before the restart. */
 function repeatsBatchOverRestart(scene: Scene): boolean {
-  const own = earlier(scene, 'Produce').filter(
-    ({ step, index }) => step.actor === scene.exchange.step.actor && index < scene.restartIndex,
-  );
+  const topics = earlier(scene, 'Produce')
+    .filter(
+      ({ step, index }) => step.actor === scene.exchange.step.actor && index < scene.restartIndex,
+    )
+    .flatMap(({ step }) => valuesAt(step.request, 'topicData'));
+  const own = ofDifferingPartition(scene, topics, 'partitionData');
   return own.length > 1 && requested(scene, `${BATCHES}.sequence`).includes('zero');
 }
 
@@ -95,10 +106,13 @@ function hasStartBeyondEnd(scene: Scene): boolean {
   const countBefore = (index: number): number =>
     earlier(scene, 'Produce')
       .filter((it) => it.index < index)
-      .flatMap(({ step }) => valuesAt(step.request, `${BATCHES}.records`)).length;
+      .flatMap(({ step }) =>
+        ofDifferingPartition(scene, valuesAt(step.request, 'topicData'), 'partitionData'),
+      )
+      .flatMap((it) => valuesAt(it, 'records.batch.records')).length;
   const isBeyond = ({ step, index }: Exchange): boolean =>
-    valuesAt(step.request, 'topics.partitions.startOffset').some(
-      (it) => Number(it) > countBefore(index),
+    ofDifferingPartition(scene, valuesAt(step.request, 'topics'), 'partitions').some(
+      (it) => Number(it['startOffset']) > countBefore(index),
     );
   return scene.restartIndex >= 0 && earlier(scene, 'AlterShareGroupOffsets').some(isBeyond);
 }
@@ -163,7 +177,7 @@ export const CLUSTER_DIFFERENCES: readonly Accepted[] = [
     },
     when: (scene) => {
       const { baseOffset } = parent(scene).odradek;
-      const startOffset = Math.max(...lowWatermarks(scene).map(Number));
+      const startOffset = deletedEndOffset(scene);
       const isRefused = scene.difference.path.endsWith('errorCode');
       const hasCause = isRefused
         ? startOffset > 0 && requested(scene, `${BATCHES}.transactional`).includes(true)
@@ -179,7 +193,7 @@ export const CLUSTER_DIFFERENCES: readonly Accepted[] = [
     apis: ['DescribeProducers'],
     paths: ['topics.partitions.activeProducers'],
     values: ({ difference: { kafka, odradek } }) => kafka === undefined && isMessage(odradek),
-    when: (scene) => scene.restartIndex >= 0 && lowWatermarks(scene).some((it) => Number(it) > 0),
+    when: (scene) => scene.restartIndex >= 0 && deletedEndOffset(scene) > 0,
   },
   {
     name: 'earlier-batch-after-restart',

@@ -69,6 +69,34 @@ export function parent({ difference }: Scene, levels = 0): Pair<Message> {
   return difference.parents.at(-1 - levels)!;
 }
 
+/** Returns the name in a topic's struct, whether that has `~a`, the reference `$id:~a` or the masked id `~a#1`. */
+function topicOf(struct: Message): string | undefined {
+  const topic = struct['name'] ?? struct['topicName'] ?? struct['topicId'];
+  return typeof topic === 'string' ? /~[^#]*/.exec(topic)?.[0] : undefined;
+}
+
+function partitionOf(struct: Message): unknown {
+  return struct['partitionIndex'] ?? struct['index'];
+}
+
+/**
+ * Returns the structs of the partition that differs, from the list `partitions` of each of these topics. A difference
+ * outside a topic or a partition matches every one.
+ */
+export function ofDifferingPartition(
+  { difference }: Scene,
+  topics: unknown[],
+  partitions: string,
+): Message[] {
+  const structs = difference.parents.map((it) => it.kafka);
+  const topic = structs.map(topicOf).find((it) => it !== undefined);
+  const partition = structs.map(partitionOf).find((it) => it !== undefined);
+  return (topics as Message[])
+    .filter((it) => topic === undefined || topicOf(it) === topic)
+    .flatMap((it) => valuesAt(it, partitions) as Message[])
+    .filter((it) => partition === undefined || partitionOf(it) === partition);
+}
+
 /** Returns the earlier exchanges of these APIs. */
 export function earlier({ history }: Scene, ...apis: ApiName[]): Exchange[] {
   return history.filter(({ step }) => apis.includes(step.api));

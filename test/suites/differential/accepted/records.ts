@@ -6,7 +6,14 @@ import type { Message } from '../../../support/tcp-client.ts';
 import { LIMIT_OF_ONE_BATCH } from '../generator/records.ts';
 import { CONNECTION_CLOSED } from '../peers/peer.ts';
 import { isMessage, valuesAt } from '../step.ts';
-import { type Accepted, earlier, parent, requested, type Scene } from './entry.ts';
+import {
+  type Accepted,
+  earlier,
+  ofDifferingPartition,
+  parent,
+  requested,
+  type Scene,
+} from './entry.ts';
 
 export const BATCHES = 'topicData.partitionData.records.batch';
 export const READ_COMMITTED = 1;
@@ -16,6 +23,13 @@ export function lowWatermarks(scene: Scene): unknown[] {
   return earlier(scene, 'DeleteRecords').flatMap(({ kafka }) =>
     valuesAt(kafka, 'topics.partitions.lowWatermark'),
   );
+}
+
+/** Returns the offset to which DeleteRecords has raised the start of the differing partition, or 0. */
+export function deletedEndOffset(scene: Scene): number {
+  const topics = earlier(scene, 'DeleteRecords').flatMap(({ kafka }) => valuesAt(kafka, 'topics'));
+  const partitions = ofDifferingPartition(scene, topics, 'partitions');
+  return Math.max(0, ...partitions.map((it) => Number(it['lowWatermark'])));
 }
 
 function lastOffsetOf(partition: Message): number {
@@ -290,7 +304,7 @@ export const RECORD_DIFFERENCES: readonly Accepted[] = [
     apis: ['ListOffsets'],
     paths: ['topics.partitions.errorCode'],
     values: [['INVALID_RECORD', 'NONE']],
-    when: (scene) => lowWatermarks(scene).some((it) => Number(it) > 0),
+    when: (scene) => deletedEndOffset(scene) > 0,
   },
   {
     name: 'recompressed-without-epoch',
