@@ -5,12 +5,15 @@ import { type Uuid, ZERO_UUID } from '../../../../src/base/uuid.ts';
 /** The id of a topic that the sequence has not created. */
 export const UNKNOWN_TOPIC_ID: Uuid = 'unknownunknownunknownA';
 
-const ANY_PREFIX = /^sq[0-9a-z]{5}-/;
+const ANY_PREFIX = /^zz[0-9a-z]{5}-/;
 const HOUR_MS = 3_600_000;
 
 /** What both brokers' sides share in one run of a sequence. */
 export type Namespace = {
-  /** The eight characters that replace `~`, so that many sequences can use one broker at once. */
+  /**
+   * The eight characters that replace `~`, so that many sequences can use one broker at once. They sort after a broker's random
+   * member ids. An order that is only likely would make a race look like a difference.
+   */
   readonly prefix: string;
   /** Records have times shortly after this old one, so that any recent time in a response comes from a broker's clock. */
   readonly baseTimeMs: number;
@@ -20,7 +23,7 @@ let namespaceCount = randomInt(36 ** 5);
 
 export function newNamespace(): Namespace {
   const serial = (namespaceCount++ % 36 ** 5).toString(36).padStart(5, '0');
-  return { prefix: `sq${serial}-`, baseTimeMs: Date.now() - 6 * HOUR_MS };
+  return { prefix: `zz${serial}-`, baseTimeMs: Date.now() - 6 * HOUR_MS };
 }
 
 export class Names {
