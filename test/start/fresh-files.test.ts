@@ -11,8 +11,13 @@ const LOG = '00000000000000000000.log';
 const ID = 'a'.repeat(32);
 const SET_ASIDE = `00000000000000000007.orders-0.${'A'.repeat(22)}.1700000000000.committed.log`;
 const OWN = [
-  ...['meta.properties', 'meta.properties.tmp', 'bootstrap.checkpoint', '.kafka_cleanshutdown'],
-  ...['recovery-point-offset-checkpoint', 'replication-offset-checkpoint.tmp', SET_ASIDE],
+  'meta.properties',
+  'meta.properties.tmp',
+  'bootstrap.checkpoint',
+  '.kafka_cleanshutdown',
+  'recovery-point-offset-checkpoint',
+  'replication-offset-checkpoint.tmp',
+  SET_ASIDE,
   ...[LOG, `${LOG}.5.damaged`, 'partition.metadata', 'offset-gap-checkpoint', '3.pending'].map(
     (it) => `orders-0/${it}`,
   ),
@@ -22,15 +27,23 @@ const OWN = [
   ...[LOG, `._${LOG}`, 'Thumbs.db', 'desktop.ini'].map((it) => `orders-2/${it}`),
 ];
 const OTHERS = [
-  ...[LOG, '3.pending', 'quorum-state', 'meta.properties.bak', 'my-meta.properties', '.DS_Store'],
-  ...[
-    `${SET_ASIDE}.gz`,
-    'cleaner-offset-checkpoint/notes',
-    `backup/${LOG}`,
-    `backup/orders-0/${LOG}`,
-  ],
-  ...[`backup-1/${LOG}`, 'backup-1/meta.properties', 'release-0/3.pending', 'release-1/.DS_Store'],
-  ...[`release-2/${LOG}/notes`, 'release-3/20240101120000000000.log', 'release-4/quorum-state'],
+  LOG,
+  '3.pending',
+  'quorum-state',
+  'meta.properties.bak',
+  'my-meta.properties',
+  '.DS_Store',
+  `${SET_ASIDE}.gz`,
+  'cleaner-offset-checkpoint/notes',
+  `backup/${LOG}`,
+  `backup/orders-0/${LOG}`,
+  `backup-1/${LOG}`,
+  'backup-1/meta.properties',
+  'release-0/3.pending',
+  'release-1/.DS_Store',
+  `release-2/${LOG}/notes`,
+  'release-3/20240101120000000000.log',
+  'release-4/quorum-state',
 ];
 
 afterEach(() => {

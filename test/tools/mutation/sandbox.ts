@@ -16,12 +16,12 @@ export function sandboxOptions(dist: string): string[] {
   const codeCache = join(dist, 'compiled');
   mkdirSync(codeCache, { recursive: true });
   return [
-    ...['--unshare-all', '--cap-drop', 'ALL', '--die-with-parent', '--new-session'],
-    ...['--proc', '/proc', '--dev', '/dev'],
-    ...['--size', String(TEMPORARY_BYTES_MAX), '--tmpfs', '/tmp', '--setenv', 'TMPDIR', '/tmp'],
-    ...['--dir', '/run', '--dir', '/var/tmp', '--dir', HOME, '--setenv', 'HOME', HOME],
-    ...[...SYSTEM, dirname(process.execPath), root].flatMap((it) => ['--ro-bind-try', it, it]),
-    ...['--ro-bind', dist, join(root, 'dist'), '--bind', codeCache, join(root, 'dist/compiled')],
-    ...['--chdir', root],
-  ];
+    ['--unshare-all', '--cap-drop', 'ALL', '--die-with-parent', '--new-session'],
+    ['--proc', '/proc', '--dev', '/dev'],
+    ['--size', String(TEMPORARY_BYTES_MAX), '--tmpfs', '/tmp', '--setenv', 'TMPDIR', '/tmp'],
+    ['--dir', '/run', '--dir', '/var/tmp', '--dir', HOME, '--setenv', 'HOME', HOME],
+    [...SYSTEM, dirname(process.execPath), root].flatMap((it) => ['--ro-bind-try', it, it]),
+    ['--ro-bind', dist, join(root, 'dist'), '--bind', codeCache, join(root, 'dist/compiled')],
+    ['--chdir', root],
+  ].flat();
 }

@@ -29,13 +29,14 @@ export class TestProcess {
   async restart(mutant = -1): Promise<Outcome> {
     this.stop();
     const worker = [
-      ...[
-        process.execPath,
-        '--import',
-        new URL('../../support/typescript.js', import.meta.url).href,
-      ],
-      ...['--max-old-space-size=2000', '--no-turbo-inlining', '--single-threaded-gc'],
-      ...['--min-semi-space-size=16', join(import.meta.dirname, 'worker.ts')],
+      process.execPath,
+      '--import',
+      new URL('../../support/typescript.js', import.meta.url).href,
+      '--max-old-space-size=2000',
+      '--no-turbo-inlining',
+      '--single-threaded-gc',
+      '--min-semi-space-size=16',
+      join(import.meta.dirname, 'worker.ts'),
     ];
     this.#child = spawn('bwrap', [...sandboxOptions(this.#build.directory), '--', ...worker], {
       // Each child process would spend up to 60 ms on loading the machine's certificates.
