@@ -78,6 +78,7 @@ const EARLIER_ERRORS = [
   'INVALID_PRODUCER_ID_MAPPING',
   'INVALID_REQUEST',
   'OUT_OF_ORDER_SEQUENCE_NUMBER',
+  'MESSAGE_TOO_LARGE',
 ];
 
 /** Returns whether the request has a timestamp for the differing partition that only later versions define. */

@@ -56,10 +56,9 @@ function hasInvalidInterval(scene: Scene): boolean {
 }
 
 /** Version 0 of CreateTopics has no error messages. */
-function namesMessageFormat(scene: Scene): boolean {
-  const config = 'message.format.version';
+function refusesConfig(scene: Scene, config: string, message: string): boolean {
   if (kafkaMessage(scene) === '') return requested(scene, 'topics.configs.name').includes(config);
-  return kafkaMessage(scene).includes(`for configuration ${config}:`);
+  return kafkaMessage(scene).includes(`${message} ${config}`);
 }
 
 export const OLDER_RELEASE_DIFFERENCES: readonly Accepted[] = [
@@ -181,7 +180,8 @@ export const OLDER_RELEASE_DIFFERENCES: readonly Accepted[] = [
     paths: ['topics.errorCode', 'responses.errorCode'],
     values: ({ difference: { kafka, odradek } }) =>
       kafka === 'INVALID_CONFIG' && String(odradek) in ErrorCode,
-    when: (scene) => isOlderRelease(scene) && namesMessageFormat(scene),
+    when: (scene) =>
+      isOlderRelease(scene) && refusesConfig(scene, 'message.format.version', 'for configuration'),
     endsSequence: true,
   },
   {
@@ -236,7 +236,7 @@ export const OLDER_RELEASE_DIFFERENCES: readonly Accepted[] = [
       kafka === 'INVALID_CONFIG' && String(odradek) in ErrorCode,
     when: (scene) =>
       isOlderRelease(scene) &&
-      kafkaMessage(scene) === 'Unknown topic config name: internal.segment.bytes',
+      refusesConfig(scene, 'internal.segment.bytes', 'Unknown topic config name:'),
     endsSequence: true,
   },
   {
