@@ -128,7 +128,8 @@ class Application {
     await this.progress(other);
     await this.progress(successor, other);
     const before = await this.assignment();
-    assert.equal(Object.keys(before).length, 2);
+    const said = [successor, other].flatMap((it) => it.said).join('\n');
+    assert.equal(Object.keys(before).length, 2, `the group lacks a member. They said:\n${said}`);
     proxy.outage = sleep(OUTAGE_MS);
     for (const socket of sockets) socket.destroy();
     await proxy.outage;

@@ -74,14 +74,10 @@ async function checkSkips([client, [command, args], types]) {
   const environment = { BOOTSTRAP: kafka.bootstrapServers };
   const program = new Program(client, [command, [...args, ...types]], environment);
   try {
-    // A report names five groups and counts the others.
-    const skipCount = () => {
-      const report = kafka.report();
-      const lines = report.match(/^.* skipped offset 0, .*$/gm) ?? [];
-      return lines.length + Number(/Possible causes:.*… and (\d+) more$/s.exec(report)?.[1] ?? 0);
-    };
+    // A report has five lines. On a busy machine, it also counts the members that joined late.
+    const isNamed = (group) => kafka.report().includes(`of ${group}-0 and skipped offset 0, `);
     const wanted = () => `a line for each of ${groups}: ${kafka.report()}`;
-    await until(wanted, timeoutMs, () => skipCount() === groups.length);
+    await until(wanted, timeoutMs, () => groups.every(isNamed));
     assert.doesNotMatch(kafka.report(), /the last response|not exist/);
   } finally {
     await program.kill();
