@@ -8,6 +8,9 @@ import { type Accepted, type Exchange, earlier, parent, requested, type Scene } 
 import { BATCHES, lowWatermarks, READ_COMMITTED } from './records.ts';
 
 const MARKER_BYTES = 78;
+/** The attributes of a transactional control batch, and the flag of the timestamp type. */
+const MARKER_ATTRIBUTES = 0x30;
+const LOG_APPEND_TIME_FLAG = 0x08;
 
 function transactionalIdOf(scene: Scene, { step, index }: Exchange): unknown {
   const id = step.request['transactionalId'];
@@ -82,12 +85,15 @@ function isStillPrepared(scene: Scene): boolean {
   );
 }
 
-/** Returns whether the sequence has asked for a limit of batches or segments that no marker meets. */
-function hasLimitBelowMarker({ history }: Scene): boolean {
-  const configs = history.flatMap(({ step }) =>
+function requestedConfigs({ history }: Scene): Message[] {
+  return history.flatMap(({ step }) =>
     ['topics.configs', 'resources.configs'].flatMap((path) => valuesAt(step.request, path)),
-  );
-  return (configs as Message[]).some(
+  ) as Message[];
+}
+
+/** Returns whether the sequence has asked for a limit of batches or segments that no marker meets. */
+function hasLimitBelowMarker(scene: Scene): boolean {
+  return requestedConfigs(scene).some(
     ({ name, value }) =>
       /^(max\.message|message\.max|segment)\.bytes$/.test(String(name)) &&
       Number.parseInt(String(value), 10) < MARKER_BYTES,
@@ -177,6 +183,15 @@ export const TRANSACTION_DIFFERENCES: readonly Accepted[] = [
     values: isStillPrepared,
     when: hasStoredForgedEpoch,
     endsSequence: true,
+  },
+  {
+    name: 'marker-without-log-append-time',
+    reason:
+      "Odradek's markers never have the type LogAppendTime, because their time can be the coordinator's. Clients do not deliver markers.",
+    apis: ['Fetch', 'ShareFetch'],
+    paths: ['responses.partitions.records.attributes'],
+    values: [[MARKER_ATTRIBUTES | LOG_APPEND_TIME_FLAG, MARKER_ATTRIBUTES]],
+    when: (scene) => requestedConfigs(scene).some(({ value }) => value === 'LogAppendTime'),
   },
   {
     name: 'marker-above-size-limit',
