@@ -24,6 +24,10 @@ function errorsOf(response: unknown): unknown[] {
   );
 }
 
+function hasSucceeded({ kafka }: Exchange): boolean {
+  return [kafka['errorCode'], ...errorsOf(kafka)].includes('NONE');
+}
+
 /** Returns whether Odradek has refused more leader epochs than Kafka. */
 function refusesMoreEpochs({ exchange }: Scene): boolean {
   const countIn = (response: unknown): number =>
@@ -50,11 +54,11 @@ function commitsOfDeletedTopics(scene: Scene): Exchange[] {
     });
 }
 
-/** Returns whether a group has had no member, and only offsets that were aborted or deleted before the restart. */
+/** Returns whether a group has had no stored member, and only offsets that were aborted or deleted before the restart. */
 function hasOnlyRemovedOffsets(scene: Scene): boolean {
   const groupIdsOf = (...apis: ApiName[]): unknown[] =>
     earlier(scene, ...apis)
-      .filter(({ kafka }) => [kafka['errorCode'], ...errorsOf(kafka)].includes('NONE'))
+      .filter(hasSucceeded)
       .filter(({ step, index }) => step.api !== 'TxnOffsetCommit' || index < scene.restartIndex)
       .map(({ step }) => step.request['groupId']);
   const committed = groupIdsOf('OffsetCommit');
@@ -62,8 +66,14 @@ function hasOnlyRemovedOffsets(scene: Scene): boolean {
     .filter(({ kafka, index }) => index < scene.restartIndex && errorsOf(kafka).includes('NONE'))
     .concat(commitsOfDeletedTopics(scene))
     .map(({ step }) => step.request['groupId']);
+  // A JoinGroup stores a group that it creates. One that began with a commit is stored at its first SyncGroup.
+  const isCreatedByJoin = (groupId: unknown): boolean =>
+    earlier(scene, 'JoinGroup', 'OffsetCommit', 'TxnOffsetCommit').find(
+      (it) => it.step.request['groupId'] === groupId && hasSucceeded(it),
+    )?.step.api === 'JoinGroup';
   const others = [
-    ...groupIdsOf('JoinGroup', 'ConsumerGroupHeartbeat'),
+    ...groupIdsOf('JoinGroup').filter(isCreatedByJoin),
+    ...groupIdsOf('SyncGroup', 'ConsumerGroupHeartbeat'),
     ...committed.filter((it) => !emptied.includes(it)),
   ];
   const named = [
