@@ -198,8 +198,12 @@ const OFFSET_DIFFERENCES: readonly Accepted[] = [
       'Kafka chooses a start offset again if it has unloaded the partition before storing one, and skips the records in between.',
     manual: 'Stores it before the first delivery',
     apis: ['ShareFetch'],
-    paths: FETCHED_PATHS,
-    values: areStructs,
+    paths: [...FETCHED_PATHS, 'responses.partitions.acknowledgeErrorCode'],
+    // Kafka ignores an acknowledgement of the records that it has skipped.
+    values: (scene) => {
+      const { kafka, odradek } = scene.difference;
+      return areStructs(scene) || (kafka === 'NONE' && odradek === 'INVALID_RECORD_STATE');
+    },
     when: (scene) =>
       firstAcquired(scene.exchange.odradek) < firstAcquired(scene.exchange.kafka) &&
       mayHaveLostStart(scene),
