@@ -3,8 +3,9 @@
  * Apache Kafka assigns those offsets again, and no longer serves the remote records.
  *
  * A replica is known to reach the tier's end if it has been in the ISR since the partition's creation, or has joined
- * the ISR of another leader. Any other replica that becomes the leader serves nothing (`awaitsTier`) until its log has
- * been compared with the metadata. New topics and ordinary failovers therefore do not wait.
+ * the ISR of another leader. That still holds in the ELR, whose replicas have every committed record. Any other replica that
+ * becomes the leader serves nothing (`awaitsTier`) until its log has been compared with the metadata. New topics and ordinary
+ * failovers therefore do not wait.
  */
 import { buildEndTxnMarkerBatch } from '../../protocol/records/control-record.ts';
 import type { PartitionImage } from '../core/metadata/image.ts';
@@ -58,9 +59,10 @@ export class LeaderRecovery {
   /** Follows a replica's role in a new image. */
   onImage(remote: RemoteLog, partition: Partition, isStartup: boolean): void {
     const { nodeId, nowMs } = this.host.node;
-    const { isr, leader } = this.imageOf(partition);
-    if (isStartup || !isr.includes(nodeId)) this.doubted.add(remote);
-    else if (leader !== nodeId && leader >= 0) this.doubted.delete(remote);
+    const { isr, elr, leader } = this.imageOf(partition);
+    const isInSync = isr.includes(nodeId);
+    if (isStartup || !(isInSync || elr.includes(nodeId))) this.doubted.add(remote);
+    else if (isInSync && leader !== nodeId && leader >= 0) this.doubted.delete(remote);
     // Without the metadata topic, nothing has been uploaded.
     if (this.metadata.sourceOf(remote) === undefined) this.doubted.delete(remote);
     if (leader === nodeId && prefersOwnHistory(partition)) this.doubted.delete(remote);

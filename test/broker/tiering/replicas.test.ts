@@ -386,6 +386,18 @@ it('a read waits for segment events that a new leader of their partition does no
   expect(bench.values(1)).toEqual(['a', 'b']);
 });
 
+it('a leader that was only fenced serves at once when it is elected again', () => {
+  const nodeId = 1;
+  const bench = new Bench([nodeId]);
+  const { cluster } = bench;
+  bench.append(nodeId, 'a', 'b');
+  bench.until('local retention', () => bench.log(nodeId).localLogStartOffset === 1);
+  cluster.node(nodeId).sim.broker.lifecycle!.requestFencing();
+  bench.until('the fencing', () => bench.partition(nodeId)!.leaderId === -1);
+  bench.until('the election', () => bench.partition(nodeId)!.leaderId === nodeId);
+  expect(bench.isServing(nodeId)).toBe(true);
+});
+
 it('an upload does not wait for an event that a new leader of the metadata partition has truncated', () => {
   const bench = new Bench(
     [1],
