@@ -51,6 +51,7 @@ export interface MarkerPorts {
     receipt?: MarkerReceipt,
   ): void;
   retryMarker(send: StartedMarkers, topic: string, partition: number, atMs: number): void;
+  info(message: string): void;
   warn(message: string): void;
 }
 
@@ -101,20 +102,16 @@ export class MarkerSender {
       case ErrorCode.NONE:
         this.ports.markerDone(send, topic, partition, 'written', receipt);
         return;
-      case ErrorCode.INVALID_PRODUCER_EPOCH:
       case ErrorCode.TRANSACTION_COORDINATOR_FENCED:
-        this.ports.warn(
-          `${topic}-${partition} rejected the transaction marker of transactional id ` +
-            `${send.transactionalId}: ${errorName(errorCode)}`,
-        );
+        // In an ordinary move, the new coordinator's marker can arrive before this broker learns of it.
+        this.ports.info(rejection(send, topic, partition, errorCode));
+        this.ports.markerDone(send, topic, partition, 'fenced');
+        return;
+      case ErrorCode.INVALID_PRODUCER_EPOCH:
+        this.ports.warn(rejection(send, topic, partition, errorCode));
         // A partition with a higher producer epoch has ended this transaction, so the coordinator's log was rolled back. Unlike
         // Kafka's, the coordinator goes on, or the transaction would stay prepared forever. A deposed one cannot commit that.
-        this.ports.markerDone(
-          send,
-          topic,
-          partition,
-          errorCode === ErrorCode.INVALID_PRODUCER_EPOCH ? 'written' : 'fenced',
-        );
+        this.ports.markerDone(send, topic, partition, 'written');
         return;
       default:
         // UNKNOWN_SERVER_ERROR also stands for a lost response.
@@ -231,6 +228,18 @@ export class MarkerSender {
     if (times.some((it) => it !== undefined)) request.extension = encodePrepareTimes(times);
     return request;
   }
+}
+
+function rejection(
+  send: StartedMarkers,
+  topic: string,
+  partition: number,
+  errorCode: number,
+): string {
+  return (
+    `${topic}-${partition} rejected the transaction marker of transactional id ` +
+    `${send.transactionalId}: ${errorName(errorCode)}`
+  );
 }
 
 function topicsOf(

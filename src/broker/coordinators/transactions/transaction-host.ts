@@ -466,6 +466,7 @@ export class TransactionHost implements Coordinator {
       },
       retryMarker: (send, topic, partition, atMs) =>
         this.schedule(atMs, { kind: 'retryMarker', send, topic, partition }),
+      info: (message) => node.logger.info(message),
       warn: (message) => warnings.warn(node.nowMs, message, {}),
     };
   }

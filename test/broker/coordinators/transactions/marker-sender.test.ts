@@ -58,6 +58,7 @@ class FakeCluster {
         this.log.push(`${send.producerId} ${topic}-${partition} again in ${atMs - this.nowMs}`);
         this.retries.push({ send, topic, partition });
       },
+      info: () => {},
       warn: (message) => this.warnings.push(message),
     };
     const writer: Pick<MarkerWriter, 'write'> = {
@@ -165,6 +166,7 @@ describe('markers for other brokers', () => {
       answer([12, 1, ErrorCode.TRANSACTION_COORDINATOR_FENCED], [11, 1, ErrorCode.NONE]),
     );
     expect(cluster.take()).toEqual(['10 t-1 written', '11 t-1 written', '12 t-1 fenced']);
+    expect(cluster.warnings, 'a deposed coordinator is ordinary').toEqual([]);
   });
 
   it('markers for other brokers are retried with the current leader when no response arrives', () => {
