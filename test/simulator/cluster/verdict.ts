@@ -13,7 +13,12 @@ import { RECOVERY_MS, type Workload } from './workload.ts';
 
 export function readBack(stage: Stage, workload: Workload, operator: Operator): void {
   const { world, judge } = stage;
-  const existing = () => world.topics.filter(({ name }) => operator.image.topicsByName.has(name));
+  // A stopped client's request to delete a topic may still be on its way.
+  const existing = () =>
+    world.topics.filter(({ name }) => {
+      const topicId = operator.image.topicsByName.get(name)?.topicId;
+      return topicId !== undefined && !judge.ledger(name, topicId, 0).isDeleted;
+    });
   const onEachPartition = (script: (agent: Agent, route: Route) => Script) =>
     existing().flatMap(({ name }) =>
       operator.image.topicsByName.get(name)!.partitions.map((_, index) => (agent: Agent) => {

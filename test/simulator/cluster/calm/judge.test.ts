@@ -129,6 +129,12 @@ describe('the judge of refusals', () => {
     expect(() => hold(5)).toThrow(NEEDLESS);
   });
 
+  it('acquits the check of an open transaction only on a deposed leader', () => {
+    const message = "The producer's open transaction is being checked with its coordinator";
+    expect(ledBy(1, 2).respond('NOT_ENOUGH_REPLICAS', 0, message)).toBeNull();
+    expect(() => ledBy(2, 1).respond('NOT_ENOUGH_REPLICAS', 0, message)).toThrow(NEEDLESS);
+  });
+
   it("convicts a refusal without a message, unless it has one of Apache Kafka's reasons", () => {
     const { clock, refusals, respond } = ledBy(1);
     expect(respond(NOT_LEADER)).toBeNull();

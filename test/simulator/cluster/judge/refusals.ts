@@ -35,6 +35,7 @@ const UNAVAILABLE =
 /** Apache Kafka passes on the error of a transaction's coordinator with this message, and gives the others none. */
 const KAFKA_MESSAGE = /^Unable to verify the partition has been added to the transaction/;
 
+const CHECK_MESSAGE = /^The producer's open transaction is being checked/;
 const ORDER_MESSAGE = /^Any earlier batch of this producer must be retried first/;
 
 export type Reason = 'a change of leader' | 'a refused batch' | "its leader's startup";
@@ -108,6 +109,8 @@ export class Refusals {
   private isByDefence({ nodeId, error, message, hasOldMetadata }: Outcome): boolean {
     if (error === 'KAFKA_STORAGE_ERROR') return true;
     if (!UNAVAILABLE.test(error)) return false;
+    // A deposed leader misses the markers that its successor gets. It could not commit the producer's batch either.
+    if (CHECK_MESSAGE.test(message ?? '') && nodeId !== this.state.leaderId) return false;
     if (message !== null) return !KAFKA_MESSAGE.test(message);
     if (hasOldMetadata === true && nodeId === this.state.leaderId) this.changedAtMs = this.nowMs();
     const { leaderId, isUnderMinIsr } = this.state;
