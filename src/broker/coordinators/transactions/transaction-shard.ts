@@ -98,9 +98,9 @@ export class TransactionCore
 
   replay(record: TransactionRecord): void {
     const expired = record.value === null && this.metadataById.get(record.transactionalId);
-    if (expired) this.receipts.forget(expired.producerId);
+    if (expired) this.receipts.forget(record.transactionalId, expired.producerId);
     replay(this.hard, record);
-    for (const receipt of record.receipts ?? []) this.receipts.add(receipt);
+    if (record.receipts !== undefined) this.receipts.add(record.transactionalId, record.receipts);
     if (record.value?.status === TransactionStatus.COMPLETE_COMMIT && !record.receipts?.length)
       this.receipts.unconfirmed.add(record.value);
   }

@@ -27,8 +27,8 @@ export type TransactionRange = {
 export type MarkerReceipt = ProducerPartition & TransactionRange & { readonly isCommit: boolean };
 
 export const RECEIPT_BYTES = 49;
-/** A shard remembers at least this many receipts, and at most twice as many. */
-const GENERATION_SIZE = 5000;
+/** Besides those of each id's last completion, a shard remembers at least this many receipts, and at most twice as many. */
+export const GENERATION_SIZE = 5000;
 
 /** Receipts by producer id and partition. */
 type Generation = Map<number, Map<string, MarkerReceipt>>;
@@ -37,11 +37,40 @@ type Generation = Map<number, Map<string, MarkerReceipt>>;
 export class MarkerReceipts {
   /** The `TransactionMetadata` of the CompleteCommit records that have no receipts, such as Apache Kafka's. */
   readonly unconfirmed: WeakSet<object> = new WeakSet();
+  /** The receipts of each transactional id's last completion. Those of busier ids do not displace them. */
+  private readonly lastById: Map<string, readonly MarkerReceipt[]> = new Map();
   private newer: Generation = new Map();
   private older: Generation | null = null;
   private newerCount = 0;
 
-  add(receipt: MarkerReceipt): void {
+  /** Takes the receipts of one completion. */
+  add(transactionalId: string, receipts: readonly MarkerReceipt[]): void {
+    if (receipts.length > 0) this.lastById.set(transactionalId, receipts);
+    for (const receipt of receipts) this.addToGeneration(receipt);
+  }
+
+  /** `transactionalId` is undefined if no id has this producer now. */
+  find(subject: ProducerPartition, transactionalId: string | undefined): MarkerReceipt | undefined {
+    const { producerId, topicId, partitionIndex } = subject;
+    const key = partitionKey(subject);
+    const recent = this.newer.get(producerId)?.get(key) ?? this.older?.get(producerId)?.get(key);
+    if (recent !== undefined || transactionalId === undefined) return recent;
+    const isSought = (it: MarkerReceipt): boolean =>
+      it.partitionIndex === partitionIndex &&
+      it.topicId === topicId &&
+      it.producerId === producerId;
+    return this.lastById.get(transactionalId)?.find(isSought);
+  }
+
+  /** Removes the receipts of a transactional id that has expired. */
+  forget(transactionalId: string, producerId: number): void {
+    this.lastById.delete(transactionalId);
+    this.newerCount -= this.newer.get(producerId)?.size ?? 0;
+    this.newer.delete(producerId);
+    this.older?.delete(producerId);
+  }
+
+  private addToGeneration(receipt: MarkerReceipt): void {
     const own = this.newer.get(receipt.producerId) ?? new Map<string, MarkerReceipt>();
     const key = partitionKey(receipt);
     if (!own.has(key)) this.newerCount++;
@@ -50,19 +79,6 @@ export class MarkerReceipts {
     this.older = this.newer;
     this.newer = new Map();
     this.newerCount = 0;
-  }
-
-  find(subject: ProducerPartition): MarkerReceipt | undefined {
-    const { producerId } = subject;
-    const key = partitionKey(subject);
-    return this.newer.get(producerId)?.get(key) ?? this.older?.get(producerId)?.get(key);
-  }
-
-  /** Removes the receipts of a producer whose transactional id has expired. */
-  forget(producerId: number): void {
-    this.newerCount -= this.newer.get(producerId)?.size ?? 0;
-    this.newer.delete(producerId);
-    this.older?.delete(producerId);
   }
 }
 

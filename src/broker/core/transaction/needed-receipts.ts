@@ -7,7 +7,7 @@
  */
 import { TransactionVersion } from '../../../protocol/first-versions.ts';
 import { ProtocolError } from '../../../protocol/protocol-error.ts';
-import { partitionKey } from './marker-receipts.ts';
+import { GENERATION_SIZE, partitionKey } from './marker-receipts.ts';
 import type { TransactionRecord } from './transaction-hard.ts';
 import { decodeTransactionRecord } from './transaction-record-codec.ts';
 
@@ -41,15 +41,15 @@ export class NeededReceipts {
       producer.completions.set(partitionKey(it), { offset, producerEpoch });
   }
 
-  /** Returns at most one offset for each partition of a transactional id. */
+  /** Returns at most one offset for each partition of a transactional id, and no more than a coordinator is sure to remember. */
   offsets(): Set<number> {
-    const offsets = new Set<number>();
+    const offsets: number[] = [];
     for (const { producerEpoch: latestEpoch, completions } of this.producerById.values()) {
       // A leader takes an abort in the next epoch for the fencing of its open transaction.
       for (const { offset, producerEpoch } of completions.values())
-        if (latestEpoch <= producerEpoch + 1) offsets.add(offset);
+        if (latestEpoch <= producerEpoch + 1) offsets.push(offset);
     }
-    return offsets;
+    return new Set(offsets.sort((a, b) => a - b).slice(-GENERATION_SIZE));
   }
 }
 

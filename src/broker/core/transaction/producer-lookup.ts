@@ -45,7 +45,7 @@ export function lookUpProducers(
   for (const [position, subject] of subjects.entries()) {
     const id = ids.get(subject.producerId);
     const latest = id === undefined ? null : latestOf(id, metadataById.get(id)!, subject, receipts);
-    const receipt = receipts.find(subject) ?? null;
+    const receipt = receipts.find(subject, id) ?? null;
     if (latest !== null || receipt !== null) facts.set(position, { latest, receipt });
   }
   return { index, leaderEpoch, facts };

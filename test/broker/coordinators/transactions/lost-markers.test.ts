@@ -348,6 +348,33 @@ describe("after compaction of the coordinator's log, below transaction version 2
     expect(bench.doubts()).toEqual([]);
   });
 
+  it("the receipts of a producer's last completion outlast those of 10,000 other partitions", () => {
+    const bench = new Bench(1, REMOTE);
+    bench.transact('a', true);
+    bench.crash(2, { t: 1 });
+    const others = Array.from({ length: 10_000 }, (_, partitionIndex) => partitionIndex);
+    const find = (original: MarkerReceipts['find']): MarkerReceipts['find'] =>
+      function (this: MarkerReceipts, subject, id) {
+        const range = { firstOffset: 0, lastOffset: 0, leaderEpoch: 0, isCommit: true };
+        this.add(
+          'busy',
+          others.map((partitionIndex) => ({
+            ...subject,
+            ...range,
+            producerId: 1e6,
+            partitionIndex,
+          })),
+        );
+        return original.call(this, subject, id);
+      };
+    onTestFinished(replace(MarkerReceipts.prototype, 'find', find));
+    bench.add();
+    bench.end(false);
+    bench.start(2);
+    expect(bench.read()).toEqual(['a']);
+    expect(bench.doubts()).toEqual([]);
+  });
+
   it.each([
     ['kept', false],
     ['expired', true],

@@ -63,3 +63,9 @@ it('a malformed record does not stop compaction', () => {
   needed.add(1, Buffer.from([0, 0, 0, 9]), Buffer.from([0]));
   expect([...needed.offsets()]).toEqual([0]);
 });
+
+it('compaction keeps the records of only the latest 5,000 receipts', () => {
+  const entries = Array.from({ length: 3000 }, (_, i) => ({ partitions: [2 * i, 2 * i + 1] }));
+  const offsets = [...logOf(entries).offsets()];
+  expect([offsets.length, Math.min(...offsets)]).toEqual([2500, 500]);
+});

@@ -107,7 +107,20 @@ it('truncated receipts decode as none', () => {
 it('a shard forgets its oldest receipts', () => {
   const receipts = new MarkerReceipts();
   for (let producerId = 0; producerId < 10_000; producerId++)
-    receipts.add({ ...COMMITTED, producerId });
-  expect(receipts.find(COMMITTED)).toBeUndefined();
-  expect(receipts.find({ ...COMMITTED, producerId: 5000 })).toBeDefined();
+    receipts.add('tx', [{ ...COMMITTED, producerId }]);
+  expect(receipts.find(COMMITTED, 'tx')).toBeUndefined();
+  expect(receipts.find({ ...COMMITTED, producerId: 5000 }, 'tx')).toBeDefined();
+});
+
+it("a shard keeps the receipts of an id's last completion until the id expires", () => {
+  const receipts = new MarkerReceipts();
+  receipts.add('quiet', [COMMITTED]);
+  receipts.add('quiet', []);
+  for (let producerId = 100; producerId < 20_000; producerId++)
+    receipts.add('busy', [{ ...COMMITTED, producerId }]);
+  expect(receipts.find(COMMITTED, 'quiet')).toBe(COMMITTED);
+  for (const other of [{ producerId: 99 }, { partitionIndex: 99 }, { topicId: 'other' }])
+    expect(receipts.find({ ...COMMITTED, ...other }, 'quiet')).toBeUndefined();
+  receipts.forget('quiet', COMMITTED.producerId);
+  expect(receipts.find(COMMITTED, 'quiet')).toBeUndefined();
 });
