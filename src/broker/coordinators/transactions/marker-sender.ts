@@ -20,6 +20,8 @@ import type { MarkerWriter, StartedMarkers } from './marker-writer.ts';
 import type { TransactionChannel } from './transaction-channel.ts';
 
 const RETRY_MS = 100;
+/** The time within which a deposed coordinator normally learns of its successor. */
+const FENCING_CHECK_MS = 30_000;
 /** The maximum number of markers in one WriteTxnMarkers request. It bounds the work for the receiving broker. */
 const MARKERS_PER_REQUEST = 1000;
 
@@ -51,7 +53,8 @@ export interface MarkerPorts {
     receipt?: MarkerReceipt,
   ): void;
   retryMarker(send: StartedMarkers, topic: string, partition: number, atMs: number): void;
-  info(message: string): void;
+  /** Calls the sender's `checkFencing` at that time. */
+  checkFencing(send: StartedMarkers, message: string, atMs: number): void;
   warn(message: string): void;
 }
 
@@ -90,6 +93,11 @@ export class MarkerSender {
     this.route(send, topic, [partition]);
   }
 
+  /** Reports a fenced marker if no other coordinator has taken over, because its transaction then stays prepared. */
+  checkFencing(send: StartedMarkers, message: string): void {
+    if (this.epochFor(send) !== undefined) this.ports.warn(message);
+  }
+
   onOutcome(
     send: StartedMarkers,
     topic: string,
@@ -104,7 +112,11 @@ export class MarkerSender {
         return;
       case ErrorCode.TRANSACTION_COORDINATOR_FENCED:
         // In an ordinary move, the new coordinator's marker can arrive before this broker learns of it.
-        this.ports.info(rejection(send, topic, partition, errorCode));
+        this.ports.checkFencing(
+          send,
+          rejection(send, topic, partition, errorCode),
+          this.ports.nowMs + FENCING_CHECK_MS,
+        );
         this.ports.markerDone(send, topic, partition, 'fenced');
         return;
       case ErrorCode.INVALID_PRODUCER_EPOCH:

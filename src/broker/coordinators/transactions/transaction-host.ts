@@ -91,6 +91,7 @@ export type TransactionHostFollowUp =
 type TimedAction =
   | { readonly kind: 'verify'; readonly verification: Verification }
   | { readonly kind: 'retry'; readonly command: NeedsProducerId }
+  | { readonly kind: 'checkFencing'; readonly send: StartedMarkers; readonly message: string }
   | {
       readonly kind: 'retryMarker';
       readonly send: StartedMarkers;
@@ -366,6 +367,9 @@ export class TransactionHost implements Coordinator {
       case 'retry':
         this.notify(action.command.transactionalId, action.command);
         return;
+      case 'checkFencing':
+        this.markers.checkFencing(action.send, action.message);
+        return;
       case 'retryMarker':
         this.markers.retry(action.send, action.topic, action.partition);
         return;
@@ -466,7 +470,8 @@ export class TransactionHost implements Coordinator {
       },
       retryMarker: (send, topic, partition, atMs) =>
         this.schedule(atMs, { kind: 'retryMarker', send, topic, partition }),
-      info: (message) => node.logger.info(message),
+      checkFencing: (send, message, atMs) =>
+        this.schedule(atMs, { kind: 'checkFencing', send, message }),
       warn: (message) => warnings.warn(node.nowMs, message, {}),
     };
   }

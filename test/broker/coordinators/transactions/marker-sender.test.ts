@@ -35,6 +35,7 @@ class FakeCluster {
   isReachable = true;
   readonly log: string[] = [];
   readonly warnings: string[] = [];
+  readonly checks: (() => void)[] = [];
   readonly sent: { readonly brokerId: number; readonly request: WriteTxnMarkersRequest }[] = [];
   readonly retries: { readonly send: StartedMarkers; readonly topic: string; partition: number }[] =
     [];
@@ -58,7 +59,8 @@ class FakeCluster {
         this.log.push(`${send.producerId} ${topic}-${partition} again in ${atMs - this.nowMs}`);
         this.retries.push({ send, topic, partition });
       },
-      info: () => {},
+      checkFencing: (send, message) =>
+        this.checks.push(() => this.sender.checkFencing(send, message)),
       warn: (message) => this.warnings.push(message),
     };
     const writer: Pick<MarkerWriter, 'write'> = {
@@ -166,7 +168,18 @@ describe('markers for other brokers', () => {
       answer([12, 1, ErrorCode.TRANSACTION_COORDINATOR_FENCED], [11, 1, ErrorCode.NONE]),
     );
     expect(cluster.take()).toEqual(['10 t-1 written', '11 t-1 written', '12 t-1 fenced']);
-    expect(cluster.warnings, 'a deposed coordinator is ordinary').toEqual([]);
+  });
+
+  it.each([
+    ['has moved', undefined, 0],
+    ['has not moved', { coordinatorEpoch: 7, firstEpoch: 7 }, 1],
+  ])('a fenced marker whose coordinator %s has the right number of warnings', (_, later, count) => {
+    const cluster = new FakeCluster();
+    cluster.sender.start(markersOf(10, [1]));
+    cluster.sender.onReply(2, answer([10, 1, ErrorCode.TRANSACTION_COORDINATOR_FENCED]));
+    cluster.coordinator = later;
+    for (const check of cluster.checks) check();
+    expect(cluster.warnings).toHaveLength(count);
   });
 
   it('markers for other brokers are retried with the current leader when no response arrives', () => {
