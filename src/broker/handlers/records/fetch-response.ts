@@ -111,12 +111,14 @@ function addCompactionFacts(
     if (!log?.missing.mayBeCompacted(log, 0)) continue;
     const removedEndOffset = log.missing.tombstones.endOffset;
     const sizeBytes = fetchOffset < removedEndOffset ? log.sizeBytes : -1;
+    // A log that was never compacted can have gaps and repaired segments, which must not make a follower copy it.
+    const isCompacted = log.config.cleanupCompact || log.cleanedEndOffset > 0;
     entries.push({
       topicId: log.topicId,
       partitionIndex: log.partition,
       removedEndOffset,
       sizeBytes,
-      supersedingEndOffset: log.supersedingEndOffset,
+      supersedingEndOffset: isCompacted ? log.supersedingEndOffset : 0,
     });
   }
   if (entries.length > 0) response.extension = encodeCompactionFacts(entries);

@@ -13,6 +13,7 @@ export function wouldDiverge(following: FollowedPartition, log: Log, batches: Bu
   const dependsOnLater =
     log.config.cleanupCompact ||
     log.cleanedEndOffset > log.logStartOffset ||
+    (following.compaction?.supersedingEndOffset ?? 0) > log.logEndOffset ||
     log.producers.firstUndecidedOffset >= 0;
   return dependsOnLater && !hasEveryOffset(batches, log.logEndOffset);
 }

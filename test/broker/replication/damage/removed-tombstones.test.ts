@@ -1,6 +1,8 @@
 /** A follower copies a compacted log again only if its leader cannot rule out that it has missed a tombstone or a marker. */
 import { describe, expect, it, vi } from 'vitest';
 import { DIRECTORY as DIRECTORY_ENTRIES, flushOf } from '../../../../src/broker/log/tasks/task.ts';
+import { ConfigResourceType } from '../../../../src/protocol/config/resource-type.ts';
+import { requestNode } from '../../../simulator/request-node.ts';
 import {
   CLEANING,
   COMPACTED,
@@ -219,3 +221,18 @@ it('a log without other replicas gets no file of removed tombstones', () => {
   cluster.stopCleanly(1);
   expect(cluster.disk(1).exists(FILE)).toBe(false);
 });
+
+it.each([false, true])(
+  'a follower copies the log if compaction has been turned off since (leaders restart: %s)',
+  (restarts) => {
+    const cluster = withDeletedKey();
+    const configs = [{ name: 'cleanup.policy', value: 'delete', configOperation: 0 }];
+    const resources = [{ resourceType: ConfigResourceType.TOPIC, resourceName: 't', configs }];
+    requestNode(cluster, 2, 'IncrementalAlterConfigs', 1, { resources });
+    cluster.runUntil(() => !cluster.log(2).config.cleanupCompact, 'the new policy');
+    if (restarts) restartOthers(cluster, [2, 3], 'graceful');
+    cluster.restart(1);
+    cluster.awaitInSync();
+    expect(offsetsBelow(cluster, 1, 6)).toEqual([3]);
+  },
+);
