@@ -11,7 +11,11 @@
 import { assert } from '../../base/assert.ts';
 import { backoffMs } from '../../base/backoff.ts';
 import { takeAll } from '../../base/collections/take-all.ts';
-import { type RemoteSegment, SegmentState } from '../core/tiering/segment-event.ts';
+import {
+  type RemoteSegment,
+  type SegmentEvent,
+  SegmentState,
+} from '../core/tiering/segment-event.ts';
 import type { PeerOutcome } from '../peers/peers.ts';
 import type { ClaimContext, ClaimKeeper } from './claim-keeper.ts';
 import {
@@ -206,7 +210,7 @@ export class TierJobs {
     job.dueAtMs = host.node.nowMs + PUBLISH_TIMEOUT_MS;
     const source = metadata.sourceOf(job.remote);
     if (source?.leaderId === host.node.nodeId) job.appendedEpoch = source.leaderEpoch;
-    const error = publish(host, source, step.events, job.requestId);
+    const error = publish(host, source, withSkippedStarts(step.events, job.remote), job.requestId);
     if (error !== null) this.fail(job, `writing its metadata: ${error}`);
   }
 
@@ -277,4 +281,19 @@ export class TierJobs {
       : 'cannot delete a remote segment';
     warnings.warn(host.node.nowMs, message, { partition: job.remote.name, error });
   }
+}
+
+/**
+ * A job that abandons an upload skips DELETE_STARTED if it has not read the segment's first event yet. Once it has, readers
+ * would ignore a DELETE_FINISHED without that state.
+ */
+function withSkippedStarts(
+  events: readonly SegmentEvent[],
+  { segments }: RemoteLog,
+): SegmentEvent[] {
+  return events.flatMap((event): SegmentEvent[] => {
+    if (event.state !== SegmentState.DELETE_FINISHED) return [event];
+    const isSkipped = (segments.stateOf(event.id) ?? Infinity) < SegmentState.DELETE_STARTED;
+    return isSkipped ? [{ ...event, state: SegmentState.DELETE_STARTED }, event] : [event];
+  });
 }

@@ -16,6 +16,8 @@ export class UploadChecks {
   private readonly context: ClaimContext;
   private readonly claim: ClaimKeeper;
   private readonly queue: Set<RemoteLog> = new Set();
+  /** The segments whose manifest was missing once. Their deletion may have been an event that this broker had yet to read. */
+  private readonly missed: WeakSet<RemoteSegment> = new WeakSet();
   private request: {
     readonly id: number;
     readonly remote: RemoteLog;
@@ -42,12 +44,14 @@ export class UploadChecks {
 
   /** Starts the next check. A retry needs no deadline, because each poll of the claim leads to a call. */
   advance(nowMs: number): void {
-    const { store, keyScheme } = this.context;
+    const { store, keyScheme, metadata } = this.context;
     for (const remote of this.queue) {
       if (this.request !== null || nowMs < this.notBeforeMs) return;
       this.queue.delete(remote);
       const segments = remote.unchecked ?? [];
       if (segments[0] === undefined) continue;
+      // The reader marks the log as changed when it has caught up.
+      if (this.missed.has(segments[0]) && !metadata.isCaughtUp(remote)) continue;
       const key = objectKeyOf(segments[0], keyScheme, 'rsm-manifest');
       this.request = { id: store.start({ kind: 'find', key }), remote, segments };
     }
@@ -70,10 +74,18 @@ export class UploadChecks {
       });
       return true;
     }
-    const { id, startOffset } = segments.shift()!;
+    const segment = segments[0]!;
+    const { id, startOffset } = segment;
     // Retention may have deleted the segment since it was queued.
-    if (result.length > 0 || remote.segments.stateOf(id) !== SegmentState.COPY_FINISHED)
+    const isMissing =
+      result.length === 0 && remote.segments.stateOf(id) === SegmentState.COPY_FINISHED;
+    if (isMissing && !this.missed.has(segment)) {
+      this.missed.add(segment);
+      metadata.catchUp(remote);
       return true;
+    }
+    segments.shift();
+    if (!isMissing) return true;
     remote.segments.markLost(id);
     const message = 'a segment is missing from the remote tier, so its local copy stays';
     warnings.warn(nowMs, message, { partition, startOffset });

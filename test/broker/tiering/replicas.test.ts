@@ -1,5 +1,7 @@
 /** Followers and leader changes of a tiered partition. */
-import { expect, it, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { RemoteSegments } from '../../../src/broker/core/tiering/remote-segments.ts';
+import { SegmentState } from '../../../src/broker/core/tiering/segment-event.ts';
 import { MemoryDisk } from '../../../src/broker/runtime/disk/memory-disk.ts';
 import { PUBLISH_TIMEOUT_MS } from '../../../src/broker/tiering/metadata-writer.ts';
 import { ConfigResourceType } from '../../../src/protocol/config/resource-type.ts';
@@ -251,6 +253,29 @@ it('a leader that loses its partition during an upload deletes what it has uploa
   expect(bench.values(2)).toEqual(['a', 'b']);
 });
 
+it('a former leader finishes the deletion of an upload whose first event it has read late', () => {
+  const bench = new Bench([1]);
+  const { store, cluster } = bench;
+  const hasReached = RemoteSegments.prototype.hasReached;
+  // So it seems to a job that is abandoned before the reader has reached its COPY_STARTED event.
+  const spy = vi.spyOn(RemoteSegments.prototype, 'hasReached').mockImplementation(function (
+    this: RemoteSegments,
+    event,
+  ) {
+    return event.state === SegmentState.DELETE_STARTED || hasReached.call(this, event);
+  });
+  onTestFinished(() => spy.mockRestore());
+  store.holds = ({ key }) => key.endsWith('.indexes');
+  bench.append(1, 'a', 'b');
+  bench.until('half an upload', () => store.objects.size === 2);
+  bench.reassign([2]);
+  bench.until('the new leader', () => bench.partition(2)?.leaderId === 2);
+  store.holds = () => false;
+  cluster.runFor(PUBLISH_TIMEOUT_MS + 1000);
+  expect(store.objects.size).toBe(0);
+  expect(cluster.nodes.flatMap(({ sim }) => sim.linesWith('cannot delete'))).toEqual([]);
+});
+
 it('after an unclean election, no replica serves the remote records of the lost history', () => {
   const bench = new Bench([1, 2], { 'unclean.leader.election.enable': 'true' });
   const { cluster } = bench;
@@ -431,4 +456,35 @@ it('an upload does not wait for an event that a new leader of the metadata parti
   expect(sim.linesWith('cannot upload')).toEqual([]);
   expect(cluster.clock.nowMs).toBeLessThan(timeoutAtMs);
   expect(bench.values(leaderId)).toEqual(['a', 'b']);
+});
+
+it('a follower that lags behind a deletion does not report the segment as missing', () => {
+  const bench = new Bench([1, 2], { 'local.retention.bytes': '-2' });
+  const { cluster, store } = bench;
+  const partitions = [0, 1].map((partitionIndex) => ({ partitionIndex, replicas: [3, 1] }));
+  const topics = [{ name: '__remote_log_metadata', partitions }];
+  requestNode(cluster, 1, 'AlterPartitionReassignments', 0, { timeoutMs: 1000, topics });
+  requestNode(cluster, 1, 'ElectLeaders', 2, { topicPartitions: null, timeoutMs: 1000 });
+  bench.append(1, 'a', 'b');
+  bench.until('the upload', () => bench.log(2).uploadedEndOffset === 1);
+  cluster.stopCleanly(2);
+  let isChecking = false;
+  store.holds = ({ kind, key }) => {
+    const isCheck = kind === 'find' && key.endsWith('rsm-manifest');
+    isChecking ||= isCheck;
+    return isCheck;
+  };
+  cluster.restart(2);
+  bench.until('the check of the upload', () => isChecking);
+
+  cluster.cuts.add('3:2');
+  const deleted = [{ name: 't', partitions: [{ partitionIndex: 0, offset: 1 }] }];
+  requestNode(cluster, 1, 'DeleteRecords', 2, { topics: deleted, timeoutMs: 1000 });
+  bench.until('the deletion', () => store.objects.size === 0);
+  store.holds = () => false;
+  cluster.runFor(100);
+  cluster.heal();
+  bench.append(1, 'c');
+  bench.until('the end of the checks', () => bench.log(2).doubtedUploadOffset === Infinity);
+  expect(cluster.node(2).sim.linesWith('missing from the remote tier')).toEqual([]);
 });
