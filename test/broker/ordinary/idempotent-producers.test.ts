@@ -106,6 +106,22 @@ it('an expired producer is not held behind a batch that it has retried at anothe
   expect(produce(2, 2)).toBe(NONE);
 });
 
+it('an expired producer is not held at a former leader whose log was longer at the refusal', () => {
+  const { cluster, replica, produce, expire } = start([1, 2, 3], KAFKAJS);
+  expect(produce(1, 0)).toBe(NONE);
+  cluster.partition([1]);
+  const tail = { ...produceRequest('t', 0, batchOf([...'uncommitted'])), acks: 1 };
+  requestNode(cluster, 1, 'Produce', JAVA, tail);
+  expect(produce(1, 1, [OVERSIZED, 'a'])).toBe(MESSAGE_TOO_LARGE);
+  cluster.runUntil(() => replica(2).leaderId === 2, 'another leader');
+  expect([produce(2, 1), produce(2, 2)]).toEqual([NONE, NONE]);
+  cluster.heal();
+  cluster.runUntil(() => replica(2).isrCount === 3, 'the full ISR');
+  expire(1);
+  cluster.stopCleanly(2);
+  expect(produce(1, 3)).toBe(NONE);
+});
+
 it.each([
   ['has written here since', [2]],
   ['has been idle since', []],

@@ -42,6 +42,8 @@ type Hold = {
   readonly atMs: number;
   /** The end of this broker's replica at the refusal, or 0 if that is unknown. */
   readonly logEndOffset: number;
+  /** The replica's latest leader epoch at the refusal, or -1. */
+  readonly leaderEpoch: number;
   /** The topic that had the name at the refusal, if there was one. */
   readonly topicId: Uuid | undefined;
   readonly errorCode: number;
@@ -70,7 +72,8 @@ export class RefusedBatches {
     const [topicId, logEndOffset] = [partition?.topicId, partition?.log?.logEndOffset ?? 0];
     if (sequence > (this.find(key, topicId, nowMs)?.sequence ?? Infinity)) return;
     this.holds.delete(key);
-    this.holds.set(key, { sequence, atMs: nowMs, logEndOffset, topicId, errorCode, next: null });
+    const end = { logEndOffset, leaderEpoch: partition?.log?.latestEpoch ?? -1 };
+    this.holds.set(key, { sequence, atMs: nowMs, topicId, errorCode, next: null, ...end });
     if (this.holds.size > ENTRIES_MAX) this.holds.delete(this.holds.keys().next().value!);
   }
 
@@ -143,7 +146,10 @@ function isRedirected(
   nowMs: number,
 ): boolean {
   const skippedCount = sequence - hold.sequence;
-  const hasGrown = log!.logEndOffset - hold.logEndOffset >= skippedCount;
+  // A former leader may have truncated its log since.
+  const { endOffset } = log!.endOffsetForEpoch(hold.leaderEpoch);
+  const keptEndOffset = endOffset < 0 ? hold.logEndOffset : Math.min(hold.logEndOffset, endOffset);
+  const hasGrown = log!.logEndOffset - keptEndOffset >= skippedCount;
   // The log would know of a retry at a brief leader, unless the producer's state has had the time to expire.
   const mayHaveExpired = nowMs - hold.atMs >= log!.producers.expirationMs;
   const otherLedMs = otherLeaderUntilMs - hold.atMs;
