@@ -48,11 +48,15 @@ export function hasPendingChanges(disk: Disk, roots: readonly string[]): boolean
 
 /** Returns the tree with the renames and removals applied that Windows has refused so far. */
 export function settledTree(disk: Disk, roots: readonly string[]): Tree {
-  const tree = readTree(disk, roots);
-  if (!hasPendingChanges(disk, roots)) return tree;
+  return readTree(settledDisk(disk, roots), roots);
+}
+
+/** Returns the disk, or a copy that shows its refused changes as made. */
+export function settledDisk(disk: Disk, roots: readonly string[]): Disk {
+  if (!hasPendingChanges(disk, roots)) return disk;
   const copy = new MemoryDisk();
-  writeTree(copy, tree);
-  return readTree(withPendingChanges(copy, roots), roots);
+  writeTree(copy, readTree(disk, roots));
+  return withPendingChanges(copy, roots);
 }
 
 export function filesOf(tree: Tree): Files {

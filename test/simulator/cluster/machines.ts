@@ -31,6 +31,8 @@ export class Machines extends SimCluster {
   readonly world: World;
   readonly store: SimObjectStore | undefined;
   readonly paused: Set<number> = new Set();
+  /** Whether a log's flush can wait for seconds behind those of other logs. */
+  readonly hasSlowDisks: boolean;
   /** Whether acknowledgements wait for fsyncs so slow that a write which rolls a segment takes seconds. */
   readonly hasSlowAcks: boolean;
   private readonly listener: MachineEvents;
@@ -71,8 +73,8 @@ export class Machines extends SimCluster {
       },
     });
     timing.clock = this.clock;
-    this.hasSlowAcks =
-      world.properties['odradek.flush.before.ack'] === 'true' && timing.flushMsMax >= 300;
+    this.hasSlowDisks = timing.flushMsMax >= 300;
+    this.hasSlowAcks = world.properties['odradek.flush.before.ack'] === 'true' && this.hasSlowDisks;
     this.world = world;
     this.store = store;
     this.listener = listener;

@@ -231,6 +231,9 @@ export class Stage extends Choices {
         atMs: this.nowMs,
       });
       this.judge.transactions.onLogged(message);
+      // A follower fetches the truncated offsets again from a log that may be compacted further than its own.
+      if (message.startsWith('Truncating') && details.includes(' partition=compacted-0'))
+        this.audited = null;
       for (const finding of sim.broker.findings.values())
         if (finding.sentence === message)
           this.judge.findings.onRaised(nodeId, finding, () => this.readDisks());

@@ -20,7 +20,7 @@ import { CoordinatorRoute, KeyType, Route } from './clients/routing.ts';
 import { SHARE_GROUP, ShareMember } from './clients/share-member.ts';
 import { transact } from './clients/transactor.ts';
 import type { Stage } from './stage.ts';
-import type { Topic } from './world.ts';
+import { LONG_RETENTION_MS, type Topic } from './world.ts';
 
 /** The simulated time in which the cluster must recover, or a client must complete an operation. */
 export const RECOVERY_MS = 120_000;
@@ -162,7 +162,10 @@ export class Workload {
         stage.world.work.has('transactions') && TRANSACTIONAL_TOPICS.includes(name);
       if (topic.lacksTimestamps === true) spawn('producer', produceWithoutTimestamps);
       else if (!hasTransactions || stage.prng.chance(0.5)) spawn('producer', produce);
-      if (stage.prng.chance(0.2)) spawn('acks=1 producer', produceWithAcksOne);
+      // A segment with any timestamp expires by it, and takes the records without one along.
+      const takesTimestamps =
+        topic.lacksTimestamps !== true || (topic.retentionMs ?? Infinity) >= LONG_RETENTION_MS;
+      if (stage.prng.chance(0.2) && takesTimestamps) spawn('acks=1 producer', produceWithAcksOne);
       const options = {
         isReadCommitted: stage.prng.chance(0.7),
         rackId: stage.prng.chance(0.4) ? rackOf(stage.pick(stage.world.brokerIds)) : '',

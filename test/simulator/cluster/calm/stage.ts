@@ -2,7 +2,7 @@
 import type { MetadataImageView } from '../../../../src/broker/core/metadata/image.ts';
 import type { SimNode } from '../../sim-cluster.ts';
 import { SESSION_TIMEOUT_MS } from '../clients/group-members.ts';
-import { hasPendingChanges } from '../files.ts';
+import { hasPendingChanges, settledDisk } from '../files.ts';
 import { checkLogLine } from '../judge/alarms.ts';
 import { readBatches } from '../judge/batches.ts';
 import type { Stored } from '../judge/disks.ts';
@@ -96,7 +96,7 @@ export class CalmStage extends Stage {
     this.lives[nodeId] = life;
     for (const { level, message, fields } of lines) {
       const details = Object.entries(fields).map(([name, value]) => ` ${name}=${value}`);
-      checkLogLine(nodeId, level, message + details.join(''));
+      checkLogLine(nodeId, level, message + details.join(''), this.machines.hasSlowDisks);
       // The deletion of a topic may remove the file before the next inspection.
       if (message.startsWith('Set aside')) this.inspectLogDirectories(nodeId);
       if (message.startsWith('Truncating the log'))
@@ -166,12 +166,12 @@ export class CalmStage extends Stage {
   }
 
   private inspectLogDirectories(nodeId: number): void {
-    const disk = this.machines.disk(nodeId);
+    const disk = settledDisk(this.machines.disk(nodeId), this.world.logDirs);
     for (const root of this.world.logDirs) {
       const entries = disk.list(root).filter(({ name }) => !this.isBeingSetAside(nodeId, name));
-      for (const { name } of entries) this.noteAcksOne(nodeId, root, name);
-      for (const { name } of entries)
-        this.setAside.check(nodeId, name, (path) => disk.readFile(`${root}/${path}`));
+      const read = (path: string): Buffer | null => disk.readFile(`${root}/${path}`);
+      for (const { name } of entries) this.noteAcksOne(nodeId, name, read);
+      for (const { name } of entries) this.setAside.check(nodeId, name, read);
     }
   }
 
@@ -185,10 +185,10 @@ export class CalmStage extends Stage {
   }
 
   /** The response to `acks=1` may still be on its way when the node truncates, so the records themselves must tell. */
-  private noteAcksOne(nodeId: number, root: string, name: string): void {
+  private noteAcksOne(nodeId: number, name: string, read: (path: string) => Buffer | null): void {
     const [, , , index, topicId] = TRUNCATED.exec(name) ?? [];
     if (index === undefined) return;
-    const { batches } = readBatches(this.machines.disk(nodeId).readFile(`${root}/${name}`)!);
+    const { batches } = readBatches(read(name)!);
     for (const { baseOffset, records } of batches) {
       if (records.some(({ id }) => this.acksOneIds.has(id)))
         this.setAside.onAppendedWithAcksOne(nodeId, `${topicId} ${index}`, baseOffset);

@@ -17,10 +17,19 @@ const ORDINARY_WARNINGS: readonly RegExp[] = [
   /belongs to (a deleted topic|no partition here); marking it as stray|is not loaded: it is marked as stray/,
 ];
 
+/** The counterpart of REQUEST_TIMED_OUT on a node that leads the tier's metadata partition itself. */
+const SLOW_DISK_WARNING = /^cannot .* error=its metadata was not read back in time/;
+
 /** Judges a line of a node's log. A node logs each finding as a warning or an error. */
-export function checkLogLine(nodeId: number, level: string, text: string): void {
+export function checkLogLine(
+  nodeId: number,
+  level: string,
+  text: string,
+  hasSlowDisks = false,
+): void {
   if (level === 'info') return;
   if (level === 'warn' && ORDINARY_WARNINGS.some((it) => it.test(text))) return;
+  if (level === 'warn' && hasSlowDisks && SLOW_DISK_WARNING.test(text)) return;
   const subject = /\w+-\d+/.exec(text)?.[0] ?? `node ${nodeId}`;
   throw new Violation(subject, `node ${nodeId} raises a false alarm: ${text}`);
 }
