@@ -27,8 +27,10 @@ export type TransactionRange = {
 export type MarkerReceipt = ProducerPartition & TransactionRange & { readonly isCommit: boolean };
 
 export const RECEIPT_BYTES = 49;
-/** Besides those of each id's last completion, a shard remembers at least this many receipts, and at most twice as many. */
+/** A shard remembers at least this many recent receipts, and at most twice as many. */
 export const GENERATION_SIZE = 5000;
+/** A shard also remembers each id's last completion, until the later ones of other ids have this many receipts. */
+const LAST_RECEIPTS_MAX = 10_000;
 
 /** Receipts by producer id and partition. */
 type Generation = Map<number, Map<string, MarkerReceipt>>;
@@ -37,16 +39,25 @@ type Generation = Map<number, Map<string, MarkerReceipt>>;
 export class MarkerReceipts {
   /** The `TransactionMetadata` of the CompleteCommit records that have no receipts, such as Apache Kafka's. */
   readonly unconfirmed: WeakSet<object> = new WeakSet();
-  /** The receipts of each transactional id's last completion. Those of busier ids do not displace them. */
+  /** The receipts of each transactional id's last completion, oldest first. One busy id does not displace them. */
   private readonly lastById: Map<string, readonly MarkerReceipt[]> = new Map();
+  private lastCount = 0;
   private newer: Generation = new Map();
   private older: Generation | null = null;
   private newerCount = 0;
 
   /** Takes the receipts of one completion. */
   add(transactionalId: string, receipts: readonly MarkerReceipt[]): void {
-    if (receipts.length > 0) this.lastById.set(transactionalId, receipts);
+    if (receipts.length === 0) return;
     for (const receipt of receipts) this.addToGeneration(receipt);
+    this.forgetLast(transactionalId);
+    this.lastById.set(transactionalId, receipts);
+    this.lastCount += receipts.length;
+    if (this.lastCount <= LAST_RECEIPTS_MAX) return;
+    for (const [id, oldest] of this.lastById) {
+      if (this.lastCount - oldest.length < LAST_RECEIPTS_MAX) break;
+      this.forgetLast(id);
+    }
   }
 
   /** `transactionalId` is undefined if no id has this producer now. */
@@ -64,10 +75,15 @@ export class MarkerReceipts {
 
   /** Removes the receipts of a transactional id that has expired. */
   forget(transactionalId: string, producerId: number): void {
-    this.lastById.delete(transactionalId);
+    this.forgetLast(transactionalId);
     this.newerCount -= this.newer.get(producerId)?.size ?? 0;
     this.newer.delete(producerId);
     this.older?.delete(producerId);
+  }
+
+  private forgetLast(transactionalId: string): void {
+    this.lastCount -= this.lastById.get(transactionalId)?.length ?? 0;
+    this.lastById.delete(transactionalId);
   }
 
   private addToGeneration(receipt: MarkerReceipt): void {

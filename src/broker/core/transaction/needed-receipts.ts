@@ -41,15 +41,21 @@ export class NeededReceipts {
       producer.completions.set(partitionKey(it), { offset, producerEpoch });
   }
 
-  /** Returns at most one offset for each partition of a transactional id, and no more than a coordinator is sure to remember. */
+  /** Returns the last completion of each transactional id, and as many earlier ones as a coordinator is sure to remember. */
   offsets(): Set<number> {
     const offsets: number[] = [];
+    const lastOffsets: number[] = [];
     for (const { producerEpoch: latestEpoch, completions } of this.producerById.values()) {
-      // A leader takes an abort in the next epoch for the fencing of its open transaction.
-      for (const { offset, producerEpoch } of completions.values())
-        if (latestEpoch <= producerEpoch + 1) offsets.push(offset);
+      let lastOffset = -1;
+      for (const { offset, producerEpoch } of completions.values()) {
+        // A leader takes an abort in the next epoch for the fencing of its open transaction.
+        if (latestEpoch > producerEpoch + 1) continue;
+        offsets.push(offset);
+        lastOffset = Math.max(lastOffset, offset);
+      }
+      if (lastOffset >= 0) lastOffsets.push(lastOffset);
     }
-    return new Set(offsets.sort((a, b) => a - b).slice(-GENERATION_SIZE));
+    return new Set([...lastOffsets, ...offsets.sort((a, b) => a - b).slice(-GENERATION_SIZE)]);
   }
 }
 

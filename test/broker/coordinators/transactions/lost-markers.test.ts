@@ -9,6 +9,7 @@ import { replace } from '../../../simulator/mutation.ts';
 import { requestNode } from '../../../simulator/request-node.ts';
 import { SimBroker } from '../../../simulator/sim-broker.ts';
 import { batchOf, produceRequest } from '../../../simulator/topics.ts';
+import { createSimClusterTopic } from '../../../support/create-topic.ts';
 import { Bench, type Layout, OFFSETS, STATE } from './lost-markers-bench.ts';
 
 const REMOTE: Layout = { coordinatorId: 3, replicas: [2] };
@@ -348,7 +349,40 @@ describe("after compaction of the coordinator's log, below transaction version 2
     expect(bench.doubts()).toEqual([]);
   });
 
-  it("the receipts of a producer's last completion outlast those of 10,000 other partitions", () => {
+  it("the receipts of a producer's last completion outlast those of 5,000 other partitions", () => {
+    const bench = new Bench(1, REMOTE);
+    const { cluster } = bench;
+    const partitions = Array.from({ length: 100 }, (_, index) => index);
+    createSimClusterTopic(cluster, 1, 'wide', { replicas: partitions.map(() => [1]) });
+    cluster.runFor(500);
+    bench.transact('a', true);
+    bench.crash(2, { t: 1 });
+    for (let i = 0; i < 50; i++) {
+      const transactionalId = `busy-${i}`;
+      const init = { transactionalId, transactionTimeoutMs: 60_000 };
+      const { producerId, producerEpoch } = requestNode(cluster, 3, 'InitProducerId', 4, init);
+      requestNode(cluster, 3, 'AddPartitionsToTxn', 3, {
+        v3AndBelowTransactionalId: transactionalId,
+        v3AndBelowProducerId: producerId,
+        v3AndBelowProducerEpoch: producerEpoch,
+        v3AndBelowTopics: [{ name: 'wide', partitions }],
+      });
+      const end = { transactionalId, producerId, producerEpoch, committed: true };
+      expect(requestNode(cluster, 3, 'EndTxn', 3, end).errorCode).toBe(ErrorCode.NONE);
+    }
+    cluster.runFor(500);
+    bench.add();
+    bench.compactState();
+    bench.crash(3);
+    cluster.restart(3);
+    cluster.start().runFor(500);
+    bench.end(false);
+    bench.start(2);
+    expect(bench.read()).toEqual(['a']);
+    expect(bench.doubts()).toEqual([]);
+  });
+
+  it('they also outlast the earlier completions of a producer with 10,000 partitions', () => {
     const bench = new Bench(1, REMOTE);
     bench.transact('a', true);
     bench.crash(2, { t: 1 });
@@ -356,15 +390,8 @@ describe("after compaction of the coordinator's log, below transaction version 2
     const find = (original: MarkerReceipts['find']): MarkerReceipts['find'] =>
       function (this: MarkerReceipts, subject, id) {
         const range = { firstOffset: 0, lastOffset: 0, leaderEpoch: 0, isCommit: true };
-        this.add(
-          'busy',
-          others.map((partitionIndex) => ({
-            ...subject,
-            ...range,
-            producerId: 1e6,
-            partitionIndex,
-          })),
-        );
+        for (const partitionIndex of others)
+          this.add('busy', [{ ...subject, ...range, producerId: 1e6, partitionIndex }]);
         return original.call(this, subject, id);
       };
     onTestFinished(replace(MarkerReceipts.prototype, 'find', find));

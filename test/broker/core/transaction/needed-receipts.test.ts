@@ -69,3 +69,9 @@ it('compaction keeps the records of only the latest 5,000 receipts', () => {
   const offsets = [...logOf(entries).offsets()];
   expect([offsets.length, Math.min(...offsets)]).toEqual([2500, 500]);
 });
+
+it("compaction keeps each id's last completion, however many receipts follow it", () => {
+  const entries = Array.from({ length: 6000 }, (_, i) => ({ id: 'busy', partitions: [i] }));
+  const offsets = logOf([first, { partitions: [1] }, {}, ...entries]).offsets();
+  expect([offsets.has(0), offsets.has(1)]).toEqual([false, true]);
+});

@@ -124,3 +124,22 @@ it("a shard keeps the receipts of an id's last completion until the id expires",
   receipts.forget('quiet', COMMITTED.producerId);
   expect(receipts.find(COMMITTED, 'quiet')).toBeUndefined();
 });
+
+it.each([
+  [99, COMMITTED],
+  [100, undefined],
+])('a shard bounds the last completions: %i later ids with 100 receipts each', (ids, found) => {
+  const receipts = new MarkerReceipts();
+  const complete = (id: string, producerId: number): void =>
+    receipts.add(
+      id,
+      Array.from({ length: 100 }, (_, i) => ({ ...COMMITTED, producerId, partitionIndex: i })),
+    );
+  complete('expired', 98);
+  complete('repeated', 99);
+  receipts.add('quiet', [COMMITTED]);
+  receipts.forget('expired', 98);
+  for (let i = 1; i < ids; i++) complete(`id-${i}`, 100 + i);
+  for (let i = 0; i < 100; i++) complete('repeated', 1000 + i);
+  expect(receipts.find(COMMITTED, 'quiet')).toBe(found);
+});
