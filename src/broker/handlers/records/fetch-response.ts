@@ -17,6 +17,7 @@ import {
   type CompactionFacts,
   encodeCompactionFacts,
 } from '../../core/replica/compaction-facts.ts';
+import type { Log } from '../../log/log.ts';
 import { nodeEndpoints } from '../../node/metadata-view.ts';
 import type { FetchPartition } from '../../replication/fetch-item.ts';
 import type { FetchPlan } from '../../replication/fetch-plan.ts';
@@ -111,17 +112,24 @@ function addCompactionFacts(
     if (!log?.missing.mayBeCompacted(log, 0)) continue;
     const removedEndOffset = log.missing.tombstones.endOffset;
     const sizeBytes = fetchOffset < removedEndOffset ? log.sizeBytes : -1;
-    // A log that was never compacted can have gaps and repaired segments, which must not make a follower copy it.
-    const isCompacted = log.config.cleanupCompact || log.cleanedEndOffset > 0;
     entries.push({
       topicId: log.topicId,
       partitionIndex: log.partition,
       removedEndOffset,
       sizeBytes,
-      supersedingEndOffset: isCompacted ? log.supersedingEndOffset : 0,
+      supersedingEndOffset: statedSupersedingEnd(log),
     });
   }
   if (entries.length > 0) response.extension = encodeCompactionFacts(entries);
+}
+
+/** Without the policy `compact`, a follower copies the log only if this offset lies beyond its own log. */
+function statedSupersedingEnd(log: Log): number {
+  if (log.config.cleanupCompact) return log.supersedingEndOffset;
+  const { tombstones } = log.missing;
+  // A log that was never compacted can have gaps and repaired segments, which must not make a follower copy it.
+  if (log.cleanedEndOffset <= 0 && !tombstones.isStored) return 0;
+  return Math.max(log.supersedingEndOffset, Math.min(tombstones.endOffset, log.logEndOffset));
 }
 
 function noteDelivered(

@@ -343,7 +343,9 @@ export class LogMoves {
     this.align(move);
     future.raiseSwapHighWatermark(log.swapHighWatermark);
     const { tombstones, catchUp } = log.missing;
+    if (tombstones.isStored) future.ensureDirectory();
     future.attempt('writing to', () => {
+      if (tombstones.isStored) future.missing.tombstones.ensureStored();
       future.missing.tombstones.extendTo(tombstones.endOffset);
       future.missing.catchUp.extendTo(catchUp.target, log.logEndOffset);
     });

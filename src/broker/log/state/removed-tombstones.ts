@@ -23,7 +23,7 @@ export class RemovedTombstones {
   private fileOffset = 0;
   /** The highest offset that this process has fsynced. The file that it has loaded may only be in the page cache. */
   private flushedOffset = 0;
-  private isStored = false;
+  private hasFile = false;
 
   constructor(disk: Disk, owner: Owner) {
     this.disk = disk;
@@ -35,28 +35,33 @@ export class RemovedTombstones {
     return this.offset;
   }
 
+  /** Only a log that has had the policy `compact`, or has copied such a log, has the file. */
+  get isStored(): boolean {
+    return this.hasFile;
+  }
+
   /** Reads the file. A malformed one counts as missing, because a power loss can tear it. */
   load(): void {
     const content = this.disk.readFile(this.path) ?? Buffer.of();
     const text = parseLines(content)?.join('\n') ?? '';
-    this.isStored = /^\d+$/.test(text);
-    if (this.isStored) this.offset = Number(text);
+    this.hasFile = /^\d+$/.test(text);
+    if (this.hasFile) this.offset = Number(text);
   }
 
   onLogLoaded(logEndOffset: number): void {
-    if (!this.isStored) this.offset = logEndOffset;
+    if (!this.hasFile) this.offset = logEndOffset;
   }
 
   /** Returns whether the log may already lose tombstones and markers below `endOffset`. */
   covers(endOffset: number): boolean {
-    return endOffset <= this.offset && (!this.isStored || endOffset <= this.flushedOffset);
+    return endOffset <= this.offset && (!this.hasFile || endOffset <= this.flushedOffset);
   }
 
   /** Must be called before the log loses, or skips, a tombstone or a marker below `endOffset`. It can block on an fsync. */
   extendTo(endOffset: number): void {
     if (this.covers(endOffset)) return;
     this.offset = Math.max(this.offset, endOffset);
-    if (!this.isStored) return;
+    if (!this.hasFile) return;
     this.write(true);
     this.flushedOffset = Math.max(this.offset, this.fileOffset);
   }
@@ -68,7 +73,7 @@ export class RemovedTombstones {
   *extendForCleaner(log: FileOwner & { readonly hasPeers: boolean }, endOffset: number): Task {
     const offset = Math.max(this.offset, endOffset);
     this.fileOffset = Math.max(this.fileOffset, offset);
-    if (this.isStored ? this.covers(endOffset) : !log.hasPeers) return;
+    if (this.hasFile ? this.covers(endOffset) : !log.hasPeers) return;
     this.write(false);
     yield flushOf(log, REMOVED_TOMBSTONES_FILE, DIRECTORY);
     this.flushedOffset = Math.max(this.flushedOffset, offset);
@@ -79,15 +84,15 @@ export class RemovedTombstones {
     this.offset = Math.max(this.offset, endOffset);
   }
 
-  /** Creates the file without an fsync, unless it exists. Its loss only costs a follower a copy. */
+  /** Creates the file without an fsync, unless it exists. */
   ensureStored(): void {
-    if (!this.isStored) this.write(false);
+    if (!this.hasFile) this.write(false);
   }
 
   private write(isDurable: boolean): void {
     const offset = Math.max(this.offset, this.fileOffset);
     writeLines(this.disk, this.path, [String(offset)], isDurable);
-    this.isStored = true;
+    this.hasFile = true;
   }
 
   private get path(): string {

@@ -31,9 +31,13 @@ export function recordSkipped(following: FollowedPartition, log: Log, batches: B
   const endOffset = Math.max(appendedEndOffset, leaderHighWatermark);
   log.ensureDirectory();
   return log.attempt('writing to', () => {
-    if (maySkipTombstone(following, log) && !tombstones.covers(appendedEndOffset))
-      tombstones.extendTo(compaction?.removedEndOffset ?? endOffset);
     const supersedingEndOffset = compaction?.supersedingEndOffset ?? 0;
+    if (maySkipTombstone(following, log)) {
+      // The file shows that the log is compacted, even if its own cleaner never runs.
+      if (supersedingEndOffset > 0) tombstones.ensureStored();
+      if (!tombstones.covers(appendedEndOffset))
+        tombstones.extendTo(compaction?.removedEndOffset ?? endOffset);
+    }
     if (log !== partition.log) log.raiseSwapHighWatermark(supersedingEndOffset);
     // A copy replaces the log only when it is complete.
     if (log !== partition.log || !log.config.cleanupCompact) return;

@@ -41,6 +41,13 @@ function restartOthers(
   for (const nodeId of nodeIds) cluster.restart(nodeId);
 }
 
+function turnOffCompaction(cluster: DamageCluster, nodeId: number): void {
+  const configs = [{ name: 'cleanup.policy', value: 'delete', configOperation: 0 }];
+  const resources = [{ resourceType: ConfigResourceType.TOPIC, resourceName: 't', configs }];
+  requestNode(cluster, nodeId, 'IncrementalAlterConfigs', 1, { resources });
+  cluster.runUntil(() => !cluster.log(nodeId).config.cleanupCompact, 'the new policy');
+}
+
 function expectRejoin(cluster: DamageCluster, nodeId: number, copies: number): void {
   cluster.restart(nodeId);
   cluster.awaitInSync();
@@ -226,13 +233,37 @@ it.each([false, true])(
   'a follower copies the log if compaction has been turned off since (leaders restart: %s)',
   (restarts) => {
     const cluster = withDeletedKey();
-    const configs = [{ name: 'cleanup.policy', value: 'delete', configOperation: 0 }];
-    const resources = [{ resourceType: ConfigResourceType.TOPIC, resourceName: 't', configs }];
-    requestNode(cluster, 2, 'IncrementalAlterConfigs', 1, { resources });
-    cluster.runUntil(() => !cluster.log(2).config.cleanupCompact, 'the new policy');
+    turnOffCompaction(cluster, 2);
     if (restarts) restartOthers(cluster, [2, 3], 'graceful');
     cluster.restart(1);
     cluster.awaitInSync();
     expect(offsetsBelow(cluster, 1, 6)).toEqual([3]);
+  },
+);
+
+it.each(['keeps running', 'graceful', 'power'] as const)(
+  'it also copies from a leader that has only copied the compacted log (that leader: %s)',
+  (how) => {
+    const cluster = new DamageCluster(5, CLEANING, { ...COMPACTED, 'min.insync.replicas': '2' });
+    cluster.append(-1, 'gone');
+    cluster.append(-1, 'kept');
+    for (const nodeId of [5, 2]) {
+      cluster.awaitInSync();
+      cluster.stopCleanly(nodeId);
+    }
+    cluster.awaitInSync();
+    cluster.append(-1, 'gone', true);
+    outliveTombstones(cluster);
+    turnOffCompaction(cluster, 1);
+    cluster.restart(2);
+    cluster.awaitInSync();
+    if (how !== 'keeps running') restartOthers(cluster, [2], how);
+    cluster.awaitInSync();
+    cluster.stopCleanly(1);
+    cluster.awaitInSync();
+    expect(cluster.leaderId).toBe(2);
+    cluster.restart(5);
+    cluster.awaitInSync();
+    expect(offsetsBelow(cluster, 5, 6)).toEqual([3]);
   },
 );
