@@ -284,8 +284,8 @@ export class TierJobs {
 }
 
 /**
- * A job that abandons an upload skips DELETE_STARTED if it has not read the segment's first event yet. Once it has, readers
- * would ignore a DELETE_FINISHED without that state.
+ * Inserts the DELETE_STARTED that a job has skipped, because it abandoned an upload whose first event was still unread.
+ * Readers ignore a DELETE_FINISHED for a known segment that is in an earlier state.
  */
 function withSkippedStarts(
   events: readonly SegmentEvent[],

@@ -60,6 +60,8 @@ export class Stage extends Choices {
   private readonly lastLogged: Map<string, { nodeId: number; atMs: number }> = new Map();
   /** The compacted topic at the last audit, unless a fault has changed a disk since. */
   private audited: Disks | null = null;
+  /** The nodes that have truncated the compacted topic since the last audit. */
+  private truncatedIds: Set<number> = new Set();
   /** The offset of the latest metadata that the judge has the assignments of. */
   private metadataOffset = -1;
   private lastId = 0;
@@ -156,9 +158,10 @@ export class Stage extends Choices {
 
   /** Every so often, shows the judge the topics whose faults would not last until the end of the seed. */
   auditRegularly(): void {
-    const { machines, world, judge, audited: earlier } = this;
+    const { machines, world, judge, audited: earlier, truncatedIds } = this;
     machines.events.add(this.nowMs + AUDIT_INTERVAL_MS, () => this.auditRegularly());
     this.audited = null;
+    this.truncatedIds = new Set();
     const isPending = (nodeId: number): boolean =>
       hasPendingChanges(machines.disk(nodeId), world.logDirs);
     if (this.isDamaged || world.brokerIds.some(isPending)) return;
@@ -167,8 +170,9 @@ export class Stage extends Choices {
     if (!world.work.has('compaction')) return;
     const name = 'compacted-0';
     this.audited = this.readPartition(name);
-    if (earlier !== null)
-      judge.auditCompaction(name, earlier, this.audited, this.readPartition(name, true));
+    if (earlier === null) return;
+    const flushed = this.readPartition(name, true);
+    judge.auditCompaction(name, { earlier, written: this.audited, flushed }, truncatedIds);
   }
 
   /** With `isFlushed`, returns only what a power loss is certain to leave. */
@@ -233,7 +237,7 @@ export class Stage extends Choices {
       this.judge.transactions.onLogged(message);
       // A follower fetches the truncated offsets again from a log that may be compacted further than its own.
       if (message.startsWith('Truncating') && details.includes(' partition=compacted-0'))
-        this.audited = null;
+        this.truncatedIds.add(nodeId);
       for (const finding of sim.broker.findings.values())
         if (finding.sentence === message)
           this.judge.findings.onRaised(nodeId, finding, () => this.readDisks());

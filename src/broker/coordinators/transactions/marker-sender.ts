@@ -95,7 +95,8 @@ export class MarkerSender {
 
   /** Reports a fenced marker if no other coordinator has taken over, because its transaction then stays prepared. */
   checkFencing(send: StartedMarkers, message: string): void {
-    if (this.epochFor(send) !== undefined) this.ports.warn(message);
+    if (this.epochFor(send) !== undefined)
+      this.ports.warn(`${message}. The transaction stays prepared until its coordinator moves.`);
   }
 
   onOutcome(

@@ -171,9 +171,9 @@ describe('markers for other brokers', () => {
   });
 
   it.each([
-    ['has moved', undefined, 0],
-    ['has not moved', { coordinatorEpoch: 7, firstEpoch: 7 }, 1],
-  ])('a fenced marker whose coordinator %s has the right number of warnings', (_, later, count) => {
+    ['is silent if its coordinator has moved', undefined, 0],
+    ['is reported if its coordinator has not moved', { coordinatorEpoch: 7, firstEpoch: 7 }, 1],
+  ])('a fenced marker %s', (_, later, count) => {
     const cluster = new FakeCluster();
     cluster.sender.start(markersOf(10, [1]));
     cluster.sender.onReply(2, answer([10, 1, ErrorCode.TRANSACTION_COORDINATOR_FENCED]));

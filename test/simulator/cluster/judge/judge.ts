@@ -123,9 +123,14 @@ export class Judge {
    * Checks that compaction has relied only on what is flushed. A copy with a hole is left out, because it fetches
    * records again that its leader may have compacted.
    */
-  auditCompaction(name: string, earlier: Disks, written: Disks, flushed: Disks): void {
+  auditCompaction(
+    name: string,
+    { earlier, written, flushed }: Record<'earlier' | 'written' | 'flushed', Disks>,
+    truncatedIds: ReadonlySet<number>,
+  ): void {
     const ledger = this.liveLedgers().find((it) => it.name === name);
     for (const copy of written.of(name).copies) {
+      if (truncatedIds.has(copy.nodeId)) continue;
       const [old, durable] = [earlier, flushed].map((disks) =>
         disks.of(name).copies.find((it) => it.isSameAs(copy)),
       );
