@@ -30,10 +30,11 @@ export type SimDiskOptions = {
   readonly rules?: DiskRules;
 };
 
+/** A change follows its directory through a rename. */
 type DirectoryChange = {
-  readonly directory: string;
-  readonly paths: readonly string[];
-  readonly undo: () => void;
+  directory: string;
+  paths: readonly string[];
+  readonly undo: (...paths: string[]) => void;
 };
 
 type InFlight = {
@@ -302,7 +303,7 @@ export class SimDisk implements Disk {
       const replaced = this.files.get(to);
       this.files.delete(from);
       this.files.set(to, file);
-      this.noteChange([to, from], () => {
+      this.noteChange([to, from], (to, from) => {
         this.files.delete(to);
         if (replaced !== undefined) this.files.set(to, replaced);
         this.files.set(from, file);
@@ -311,17 +312,24 @@ export class SimDisk implements Disk {
     }
     if (!this.directories.has(from)) throw notFound(from);
     this.renameDirectory(from, to);
-    this.noteChange([to, from], () => this.renameDirectory(to, from));
+    this.noteChange([to, from], (to, from) => this.renameDirectory(to, from));
   }
 
   /** Renames a directory and its contents atomically. */
   private renameDirectory(from: string, to: string): void {
+    const moved = (path: string): string =>
+      path.startsWith(`${from}/`) ? to + path.slice(from.length) : path;
     this.directories.delete(from);
     this.directories.add(to);
     for (const [path, file] of [...this.files]) {
       if (!path.startsWith(`${from}/`)) continue;
       this.files.delete(path);
-      this.files.set(to + path.slice(from.length), file);
+      this.files.set(moved(path), file);
+    }
+    for (const change of this.directoryChanges) {
+      if (change.directory !== from) continue;
+      change.directory = to;
+      change.paths = change.paths.map(moved);
     }
   }
 
@@ -343,7 +351,7 @@ export class SimDisk implements Disk {
     const file = this.files.get(path);
     if (file === undefined) throw notFound(path);
     this.files.delete(path);
-    this.noteChange([path], () => this.files.set(path, file));
+    this.noteChange([path], (path) => this.files.set(path, file));
   }
 
   removeDirectory(path: string): void {
@@ -480,12 +488,12 @@ export class SimDisk implements Disk {
     const probability = this.prng.below(5) / 4;
     for (const { paths, undo } of this.directoryChanges.reverse()) {
       const isKept = paths.some((path) => keptPaths.has(path)) || this.prng.chance(probability);
-      if (!isKept) undo();
+      if (!isKept) undo(...paths);
       else for (const path of paths) keptPaths.add(path);
     }
   }
 
-  private noteChange(paths: readonly string[], undo: () => void): void {
+  private noteChange(paths: readonly string[], undo: DirectoryChange['undo']): void {
     const [path] = paths;
     this.directoryChanges.push({
       directory: path!.slice(0, path!.lastIndexOf('/')),
