@@ -234,3 +234,14 @@ it('the judge lets an offset and the epochs of its group expire only after offse
   nowMs = 110;
   expect(assign).not.toThrow();
 });
+
+it("the judge counts a member's session from its request, because a slow disk delays the response", () => {
+  let nowMs = 5;
+  const { groups } = new Judge({ nowMs: () => nowMs, note: () => {} }, [], 1);
+  groups.expiry = { retentionMs: 100, sessionTimeoutMs: 10 };
+  groups.onAssigned('g', 1, 0, 'a', 0);
+  nowMs = 9;
+  expect(() => groups.onAssigned('g', 1, 0, 'b', 0)).toThrow('a and b got 0');
+  nowMs = 10;
+  expect(() => groups.onAssigned('g', 1, 0, 'b', 10)).not.toThrow();
+});

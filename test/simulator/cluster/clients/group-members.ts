@@ -119,11 +119,12 @@ function* joinClassic(
     assignment: Buffer.from([...owners.keys()].filter((partition) => owners[partition] === i)),
   }));
   const sync = { groupId, memberId, generationId, assignments };
+  const askedAtMs = stage.nowMs;
   const synced = yield* agent.ask(nodeId, 'SyncGroup', 3, sync, 2 * REBALANCE_TIMEOUT_MS);
   if (synced?.errorCode !== ErrorCode.NONE) return synced?.errorCode;
   Object.assign(member, { memberId, epoch: generationId, partitions: [...synced.assignment] });
   for (const partition of member.partitions)
-    stage.judge.groups.onAssigned(groupId, generationId, partition, memberId);
+    stage.judge.groups.onAssigned(groupId, generationId, partition, memberId, askedAtMs);
   return ErrorCode.NONE;
 }
 
@@ -135,6 +136,7 @@ export function* beConsumerMember(agent: Agent, coordinator: CoordinatorRoute): 
   for (let member = newMember(); ; yield agent.pause(1000, MEMBER_PAUSE_MS_MAX)) {
     const { memberId, epoch, partitions } = member;
     const nodeId = yield* coordinator.find();
+    const askedAtMs = stage.nowMs;
     const response = yield* agent.ask(nodeId, 'ConsumerGroupHeartbeat', 1, {
       groupId,
       memberId,
@@ -155,7 +157,7 @@ export function* beConsumerMember(agent: Agent, coordinator: CoordinatorRoute): 
       member.partitions =
         response.assignment?.topicPartitions.flatMap((it) => it.partitions) ?? partitions;
       for (const partition of member.partitions)
-        stage.judge.groups.onAssigned(groupId, member.epoch, partition, memberId);
+        stage.judge.groups.onAssigned(groupId, member.epoch, partition, memberId, askedAtMs);
       yield* work(agent, coordinator, member);
       if (stage.prng.chance(CRASH_PROBABILITY)) member = newMember();
     }

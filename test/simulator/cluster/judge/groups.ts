@@ -88,12 +88,21 @@ export class Groups {
     throw new Violation(subject, `node ${nodeId} returned ${offset}, after ${newer.offset}`);
   }
 
-  /** A partition has one owner in each generation of a classic group, and each member epoch of a consumer group. */
-  onAssigned(groupId: string, epoch: number, partition: number, memberId: string): void {
+  /**
+   * A partition has one owner in each generation of a classic group, and each member epoch of a consumer group. The member's
+   * session lasts at least from `askedAtMs`, however late the response is.
+   */
+  onAssigned(
+    groupId: string,
+    epoch: number,
+    partition: number,
+    memberId: string,
+    askedAtMs: number = this.context.nowMs(),
+  ): void {
     const key = `${groupId} ${epoch} ${partition}`;
     if (this.mayHaveBeenDeleted(groupId))
       for (const it of this.owners.keys()) if (it.startsWith(`${groupId} `)) this.owners.delete(it);
-    this.assignedAtMs.set(groupId, this.context.nowMs());
+    this.assignedAtMs.set(groupId, Math.max(askedAtMs, this.assignedAtMs.get(groupId) ?? 0));
     const owner = this.owners.get(key) ?? memberId;
     this.owners.set(key, owner);
     if (owner === memberId) return;
