@@ -29,7 +29,7 @@ export type MarkerReceipt = ProducerPartition & TransactionRange & { readonly is
 export const RECEIPT_BYTES = 49;
 /** A shard remembers at least this many recent receipts, and at most twice as many. */
 export const GENERATION_SIZE = 5000;
-/** A shard also remembers each id's last completion, until the later ones of other ids have this many receipts. */
+/** A shard also keeps each id's last completion, and drops the oldest one once the newer ones have this many receipts. */
 const LAST_RECEIPTS_MAX = 10_000;
 
 /** Receipts by producer id and partition. */

@@ -109,7 +109,7 @@ function addCompactionFacts(
     if ((answers[i]?.records ?? NO_RECORDS) === NO_RECORDS) continue;
     const { partition, fetchOffset } = items[i]!;
     const log = partition?.log;
-    if (!log?.missing.mayBeCompacted(log, 0)) continue;
+    if (!log?.missing.hasCompactionFacts(log)) continue;
     const removedEndOffset = log.missing.tombstones.endOffset;
     const sizeBytes = fetchOffset < removedEndOffset ? log.sizeBytes : -1;
     entries.push({

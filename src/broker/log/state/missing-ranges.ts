@@ -125,6 +125,11 @@ export class MissingRanges {
     return log.config.cleanupCompact || offset < this.compactedEndOffset(log);
   }
 
+  /** Returns whether a leader has anything to state about compaction, which may have thinned batches without leaving a gap. */
+  hasCompactionFacts(log: GapContext): boolean {
+    return this.mayBeCompacted(log, 0) || this.tombstones.isStored;
+  }
+
   load(names: readonly string[], logger: BrokerLogger): void {
     assert(!this.isLoading && this.gaps === NO_GAPS, 'a log is loaded before it changes');
     this.isLoading = true;

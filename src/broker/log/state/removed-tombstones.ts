@@ -35,7 +35,7 @@ export class RemovedTombstones {
     return this.offset;
   }
 
-  /** Only a log that has had the policy `compact`, or has copied such a log, has the file. */
+  /** A log has the file if it has had the policy `compact`, or its leader has stated that it is compacted. */
   get isStored(): boolean {
     return this.hasFile;
   }

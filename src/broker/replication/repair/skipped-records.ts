@@ -34,7 +34,7 @@ export function recordSkipped(following: FollowedPartition, log: Log, batches: B
     const supersedingEndOffset = compaction?.supersedingEndOffset ?? 0;
     if (maySkipTombstone(following, log)) {
       // The file shows that the log is compacted, even if its own cleaner never runs.
-      if (supersedingEndOffset > 0) tombstones.ensureStored();
+      if (supersedingEndOffset > 0 || log.config.cleanupCompact) tombstones.ensureStored();
       if (!tombstones.covers(appendedEndOffset))
         tombstones.extendTo(compaction?.removedEndOffset ?? endOffset);
     }

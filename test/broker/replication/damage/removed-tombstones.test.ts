@@ -2,6 +2,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { DIRECTORY as DIRECTORY_ENTRIES, flushOf } from '../../../../src/broker/log/tasks/task.ts';
 import { ConfigResourceType } from '../../../../src/protocol/config/resource-type.ts';
+import { RecordBatchBuilder } from '../../../../src/protocol/records/record-batch-builder.ts';
 import { requestNode } from '../../../simulator/request-node.ts';
 import {
   CLEANING,
@@ -14,6 +15,7 @@ import {
 import { DamageCluster, DIRECTORY } from './damage-cluster.ts';
 
 const FILE = `${DIRECTORY}/tombstones.deleted`;
+const VALUE = Buffer.alloc(30, 'v');
 
 /** Broker 3 is stopped, and has the key `changed` at offset 1 and `kept` at 3. */
 function withStoppedFollower(configs = {}, before = (_: DamageCluster): void => {}): DamageCluster {
@@ -161,7 +163,7 @@ describe('a follower that has missed a removed tombstone copies the log', () => 
 
   it('from a leader that states nothing, like Apache Kafka', () => {
     const cluster = withDeletedKey();
-    vi.spyOn(cluster.log(2).missing, 'mayBeCompacted').mockReturnValue(false);
+    vi.spyOn(cluster.log(2).missing, 'hasCompactionFacts').mockReturnValue(false);
     expectRejoin(cluster, 1, 1);
   });
 
@@ -177,7 +179,7 @@ describe('a follower that has missed a removed tombstone copies the log', () => 
       cluster.stopCleanly(3);
       cluster.append(-1, 'gone', true);
       outliveTombstones(cluster);
-      vi.spyOn(cluster.log(2).missing, 'mayBeCompacted').mockReturnValue(isStated);
+      vi.spyOn(cluster.log(2).missing, 'hasCompactionFacts').mockReturnValue(isStated);
       cluster.restart(1);
       cluster.awaitInSync();
       cluster.electPreferred();
@@ -241,29 +243,73 @@ it.each([false, true])(
   },
 );
 
-it.each(['keeps running', 'graceful', 'power'] as const)(
-  'it also copies from a leader that has only copied the compacted log (that leader: %s)',
-  (how) => {
+describe('a follower also copies from a leader that has only copied the compacted log', () => {
+  /** Brokers 2 and 5 are stopped, and have the key `gone` at offset 0. */
+  function withStoppedPair(append: (cluster: DamageCluster, key: string) => void): DamageCluster {
     const cluster = new DamageCluster(5, CLEANING, { ...COMPACTED, 'min.insync.replicas': '2' });
-    cluster.append(-1, 'gone');
-    cluster.append(-1, 'kept');
+    for (const key of ['gone', 'kept']) append(cluster, key);
     for (const nodeId of [5, 2]) {
       cluster.awaitInSync();
       cluster.stopCleanly(nodeId);
     }
     cluster.awaitInSync();
+    return cluster;
+  }
+
+  function withRemovedTombstone(): DamageCluster {
+    const cluster = withStoppedPair((it, key) => it.append(-1, key));
     cluster.append(-1, 'gone', true);
     outliveTombstones(cluster);
-    turnOffCompaction(cluster, 1);
-    cluster.restart(2);
-    cluster.awaitInSync();
-    if (how !== 'keeps running') restartOthers(cluster, [2], how);
+    return cluster;
+  }
+
+  function offsetsCopiedFromSecond(cluster: DamageCluster): number[] {
     cluster.awaitInSync();
     cluster.stopCleanly(1);
     cluster.awaitInSync();
     expect(cluster.leaderId).toBe(2);
     cluster.restart(5);
     cluster.awaitInSync();
-    expect(offsetsBelow(cluster, 5, 6)).toEqual([3]);
-  },
-);
+    return offsetsBelow(cluster, 5, 6);
+  }
+
+  it.each(['keeps running', 'graceful', 'power'] as const)('that leader: %s', (how) => {
+    const cluster = withRemovedTombstone();
+    turnOffCompaction(cluster, 1);
+    cluster.restart(2);
+    cluster.awaitInSync();
+    if (how !== 'keeps running') restartOthers(cluster, [2], how);
+    expect(offsetsCopiedFromSecond(cluster)).toEqual([3]);
+  });
+
+  it('from a source that states nothing', () => {
+    const cluster = withRemovedTombstone();
+    vi.spyOn(cluster.log(1).missing, 'hasCompactionFacts').mockReturnValue(false);
+    cluster.restart(2);
+    cluster.awaitInSync();
+    turnOffCompaction(cluster, 1);
+    expect(offsetsCopiedFromSecond(cluster)).toEqual([3]);
+  });
+
+  it('in which compaction has left a record of every batch', () => {
+    let uniqueCount = 0;
+    const append = (cluster: DamageCluster, key: string, value: Buffer | null = VALUE): void => {
+      const builder = new RecordBatchBuilder({});
+      const timestamp = cluster.timestampOf(cluster.log(cluster.leaderId).logEndOffset);
+      builder.append(timestamp, Buffer.from(key), value);
+      builder.append(timestamp, Buffer.from(`unique-${uniqueCount++}`), VALUE);
+      cluster.write(builder.build());
+    };
+    const cluster = withStoppedPair(append);
+    append(cluster, 'gone', null);
+    for (let round = 0; round < 4; round++) {
+      const { logEndOffset } = cluster.log(1);
+      for (let i = 0; i < 8; i++) append(cluster, `filler-${uniqueCount}`);
+      cluster.runUntil(() => cluster.log(1).cleanedEndOffset > logEndOffset, 'a compaction');
+      cluster.runFor(200);
+    }
+    turnOffCompaction(cluster, 1);
+    cluster.restart(2);
+    expect(offsetsCopiedFromSecond(cluster)).toEqual([1, 2, 3, 5]);
+  });
+});
