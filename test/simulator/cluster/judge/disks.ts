@@ -54,12 +54,18 @@ export type Stored = {
   /** The offsets in each node's checkpoint files. */
   readonly highWatermarks: Map<number, number>;
   readonly recoveryPoints: Map<number, number>;
+  readonly logStartOffsets: Map<number, number>;
 };
 
 const SEGMENT = /^(\/[^/]+\/([^/]+-\d+))\/\d+\.log(?:\.swap)?$/;
 const SET_ASIDE = /^\/[^/]+\/\d+\.([^/]+?-\d+)\.[^/]+\.log$/;
 const OTHER_DIRECTORY = /^\/[^/]+\/([^/]+-\d+)\.\w+-(?:stray|future)\/\d+\.log$/;
-const CHECKPOINT = /^\/[^/]+\/(replication|recovery-point)-offset-checkpoint$/;
+const CHECKPOINT = /^\/[^/]+\/(replication|recovery-point|log-start)-offset-checkpoint$/;
+const FIELDS = {
+  replication: 'highWatermarks',
+  'recovery-point': 'recoveryPoints',
+  'log-start': 'logStartOffsets',
+} as const;
 const OBJECT = /(?:^|\/)([^/]+)-[\w-]{22}\/(\d+)\/[^/]+\.log$/;
 
 export class Disks {
@@ -102,6 +108,7 @@ export class Disks {
         topicIds: new Map(),
         highWatermarks: new Map(),
         recoveryPoints: new Map(),
+        logStartOffsets: new Map(),
       };
       this.byName.set(name, stored);
     }
@@ -122,8 +129,7 @@ export class Disks {
       const [, kind] = CHECKPOINT.exec(path) ?? [];
       if (kind === undefined) continue;
       for (const [, topic, index, offset] of String(bytes).matchAll(/^(\S+) (\d+) (\d+)/gm)) {
-        const { highWatermarks, recoveryPoints } = this.of(`${topic}-${index}`);
-        const offsets = kind === 'replication' ? highWatermarks : recoveryPoints;
+        const offsets = this.of(`${topic}-${index}`)[FIELDS[kind as keyof typeof FIELDS]];
         offsets.set(nodeId, Math.max(Number(offset), offsets.get(nodeId) ?? 0));
       }
     }

@@ -149,9 +149,7 @@ export class Findings {
     // An internal topic has no ledger, so only a replica's disk shows what its coordinator has deleted.
     const isDeletedUpTo = (offset: number): boolean =>
       ledger === undefined
-        ? readDisks()
-            .of(name)
-            .copies.some(({ batches }) => (batches[0]?.baseOffset ?? 0) > offset)
+        ? startsAfter(readDisks().of(name), offset)
         : [...ledger.promised()].every(([it]) => it > offset);
     if (cause === 'recordsDamaged') {
       const lastOffset = Number([...sentence.matchAll(/offsets \d+ to (\d+)/g)].at(-1)?.[1]);
@@ -207,4 +205,10 @@ function isCompactedAway(
 function provesLoss({ copies, highWatermarks }: Stored, nodeId: number, offset: number): boolean {
   if (offset < (highWatermarks.get(nodeId) ?? 0)) return true;
   return copies.some((it) => it.nodeId === nodeId && offset < it.endOffset);
+}
+
+/** Returns whether a replica's first batch, or its checkpointed log start offset, lies beyond the offset. */
+function startsAfter({ copies, logStartOffsets }: Stored, offset: number): boolean {
+  const firstOffsets = copies.map(({ batches }) => batches[0]?.baseOffset ?? 0);
+  return [...firstOffsets, ...logStartOffsets.values()].some((it) => it > offset);
 }
