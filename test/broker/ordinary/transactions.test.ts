@@ -53,6 +53,28 @@ describe.each([1, 2])('transaction version %i', (version) => {
     },
   );
 
+  it('a deposed leader does not warn of a marker that its successor has', () => {
+    const bench = new Bench(version, { coordinatorId: 4, replicas: [2, 3] });
+    const { cluster } = bench;
+    bench.write('a');
+    // The next leader, broker 3, cannot check the transaction until it is deposed.
+    cluster.cuts.add('3:4').add('4:3');
+    restart(bench, 2);
+    const partition = cluster.node(3).sim.broker.partitions.find('t', 0)!;
+    const isr = () =>
+      cluster.node(1).sim.broker.image.topicsById.get(partition.topicId)!.partitions[0]!.isr;
+    cluster.runUntil(() => isr().length === 2, 'two replicas in sync');
+    cluster.partition([3]);
+    cluster.runUntil(() => bench.leaderId === 2, 'a successor');
+    bench.end(true);
+    for (const it of ['3:4', '4:3']) cluster.cuts.delete(it);
+    cluster.runUntil(() => partition.log!.logEndOffset === 2, "the deposed leader's marker");
+    cluster.heal();
+    cluster.runUntil(() => partition.log!.highWatermark === 2, 'a follower with the marker');
+    expect(bench.read()).toEqual(['a']);
+    expect(cluster.node(3).sim.linesWith('has no marker')).toEqual([]);
+  });
+
   it('records and offsets commit right after a restart of their leader, and of their coordinator', () => {
     const bench = new Bench(version, { coordinatorId: 3, replicas: [2] });
     for (const nodeId of [2, 3]) {

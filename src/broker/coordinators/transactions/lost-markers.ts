@@ -14,6 +14,8 @@ type Report = {
   readonly markerOffset: number;
   readonly leaderEpoch: number;
   readonly sentence: string;
+  /** A proved outcome is only logged. Any other one is a finding. */
+  readonly isProved?: true;
 };
 
 const CONSEQUENCES: Partial<Record<Ending, string>> = {
@@ -66,11 +68,21 @@ export class LostMarkers {
     const transaction =
       `the transaction of producer ${producerId}${transactionalId === null ? '' : ` (${transactionalId})`} ` +
       `at offsets ${firstOffset} to ${lastDataOffset} of ${topic}-${partitionIndex}`;
-    this.node.logger.warn(
+    const warning =
       `${isCommit ? 'Committing' : 'Aborting'} ${transaction}, which has no marker although its coordinator ` +
-        (ending === 'abortInDoubt' ? 'does not have it open.' : 'has recorded this outcome.'),
-    );
-    if (!(ending in CONSEQUENCES)) return;
+      (ending === 'abortInDoubt' ? 'does not have it open.' : 'has recorded this outcome.');
+    if (!(ending in CONSEQUENCES)) {
+      this.reports.push({
+        partition,
+        markerOffset,
+        leaderEpoch,
+        sentence: warning,
+        isProved: true,
+      });
+      return;
+    }
+    // A crash can prevent the finding, so this line does not wait.
+    this.node.logger.warn(warning);
     const sentence =
       `Broker ${this.node.nodeId} has ${isCommit ? 'committed' : 'aborted'} the transaction of producer ${producerId} at ` +
       `offsets ${firstOffset} to ${lastDataOffset} of ${topic}-${partitionIndex}, which had lost its marker or its ` +
@@ -94,12 +106,14 @@ export class LostMarkers {
   /** Raises the reports whose markers are committed, and drops those whose markers were truncated. */
   advance(): void {
     if (this.reports.length === 0) return;
-    this.reports = this.reports.filter(({ partition, markerOffset, leaderEpoch, sentence }) => {
+    this.reports = this.reports.filter((report) => {
+      const { partition, markerOffset, leaderEpoch, sentence } = report;
       const { log } = partition;
       if (log === null) return false;
       if (log.highWatermark <= markerOffset) return true;
-      if (log.epochForOffset(markerOffset) === leaderEpoch)
-        this.losses.raise(partition, `marker ${markerOffset}`, 'transactionInDoubt', sentence);
+      if (log.epochForOffset(markerOffset) !== leaderEpoch) return false;
+      if (report.isProved) this.node.logger.warn(sentence);
+      else this.losses.raise(partition, `marker ${markerOffset}`, 'transactionInDoubt', sentence);
       return false;
     });
   }

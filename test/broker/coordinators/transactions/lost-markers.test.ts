@@ -38,6 +38,7 @@ describe.each([1, 2])('transaction version %i', (version) => {
         if (goesOn) bench.transact('b', !isCommit);
         expect(bench.read()).toEqual(goesOn && !isCommit ? ['b'] : kept);
         expect(bench.doubts()).toEqual([]);
+        expect(bench.cluster.node(1).sim.linesWith('has no marker')).toHaveLength(1);
       },
     );
 
