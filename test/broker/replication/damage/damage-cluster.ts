@@ -236,14 +236,14 @@ export class DamageCluster extends SimCluster {
     this.awaitInSync();
   }
 
-  private timestampOf(offset: number): number {
+  timestampOf(offset: number): number {
     this.firstWallMs ??= this.node(1).sim.broker.wallMs;
     return this.firstWallMs + offset;
   }
 
   private firstWallMs: number | null = null;
 
-  private write(batch: Buffer): void {
+  write(batch: Buffer): void {
     const { partitions, wallMs } = this.node(this.leaderId).sim.broker;
     const { errorCode } = partitions.appendAsCoordinator(partitions.find('t', 0)!, batch, wallMs);
     expect(errorCode).toBe(ErrorCode.NONE);
