@@ -391,7 +391,7 @@ export class ShardHost<
       if (outcome.kind !== 'appended') {
         replies.length = 0;
         continuations.length = 0;
-        this.restart();
+        this.restart(outcome);
         return FAILED;
       }
     }
@@ -502,15 +502,17 @@ export class ShardHost<
     this.settle(nowMs, wallMs);
   }
 
-  private fail(why: string): void {
+  private fail(why: string, level: 'info' | 'error' = 'error'): void {
     const { topic, partitionIndex } = this.partition;
-    this.ports.logger.error(`unloading the coordinator of ${topic}-${partitionIndex}: ${why}`);
+    this.ports.logger[level](`unloading the coordinator of ${topic}-${partitionIndex}: ${why}`);
     this.drop();
   }
 
   /** Reloads the shard from its log, because the state has changed but its records were not appended. */
-  private restart(): void {
-    this.fail('an append failed');
+  private restart({ kind }: Appended): void {
+    // A refusal is ordinary while a replica is away.
+    if (kind === 'refused') this.fail('its partition has refused a write', 'info');
+    else this.fail('an append failed');
     if (this.partition.log !== null && !this.partition.log.isOffline) this.startLoading();
   }
 

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { GroupCore } from '../../../../src/broker/coordinators/groups/group-shard.ts';
 import type { TopicConfig } from '../../../../src/broker/core/config/topic-config.ts';
 import type { GroupRequest } from '../../../../src/broker/core/group/group-command.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
@@ -110,6 +111,17 @@ describe('a shard', () => {
     expect(bench.responseTo(3)).toMatchObject({
       topics: [{ partitions: [{ committedOffset: 5 }] }],
     });
+  });
+
+  it('logs no error if it reloads only because too few replicas are in sync', () => {
+    const bench = groupShardHarness();
+    bench.load();
+    const revert = vi.spyOn(GroupCore.prototype, 'revertSoftState').mockReturnValue(true);
+    onTestFinished(() => revert.mockRestore());
+    vi.spyOn(bench.log.partition, 'isUnderMinIsr', 'get').mockReturnValue(true);
+    bench.submit(commitCommand(1, 5));
+    expect(bench.shard.isLoading).toBe(true);
+    expect(bench.errors).toEqual([]);
   });
 
   it('rejects a record that is too large for the log, and stays active', () => {
