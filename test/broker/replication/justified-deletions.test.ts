@@ -1,5 +1,10 @@
 /** A replica deletes records only for a reason that is durable and current. */
 import { expect, it } from 'vitest';
+import {
+  CLEAN_SHUTDOWN_FILE,
+  offsetName,
+  RECOVERY_POINT_FILE,
+} from '../../../src/broker/log/file-names.ts';
 import { requestNode } from '../../simulator/request-node.ts';
 import { SimBroker } from '../../simulator/sim-broker.ts';
 import { batchOf, produce } from '../../simulator/topics.ts';
@@ -102,6 +107,37 @@ it.each(['directory', 'records'])(
     expect(sim.linesWith('left offsets 0 to 1 of t-0')).toMatchObject([{ level: 'warn' }]);
   },
 );
+
+it("a move starts again if its future log has the records of its source's offset gap", () => {
+  const sim = new SimBroker({ properties: { 'log.dirs': '/a,/b', 'metadata.log.dir': '/meta' } });
+  const { disk } = sim;
+  const logOf = () => sim.broker.logs.findLog('t', 0)!;
+  createSimTopic(sim, sim.connect(), 't', 1);
+  for (const value of 'abc') {
+    if (value === 'c') logOf().roll(sim.broker.logs.store.wallMs);
+    produce(sim, sim.connect(), 't', 0, batchOf([value]));
+  }
+  sim.runFor(1000);
+  const { directory } = logOf();
+  const to = directory.startsWith('/a') ? '/b' : '/a';
+  sim.stop();
+  const future = `${to}/t-0.${'0'.repeat(32)}-future`;
+  disk.makeDirectory(future);
+  for (const { name } of disk.list(directory))
+    disk.writeFileAtomic(`${future}/${name}`, disk.readFile(`${directory}/${name}`)!, true);
+  // A power loss just after the roll leaves these files.
+  const first = `${directory}/${offsetName(0)}.log`;
+  disk.writeFileAtomic(first, disk.readFile(first)!.subarray(0, batchOf(['a']).length), true);
+  for (const root of ['/a', '/b'])
+    for (const name of [CLEAN_SHUTDOWN_FILE, RECOVERY_POINT_FILE])
+      if (disk.exists(`${root}/${name}`)) disk.remove(`${root}/${name}`);
+  sim.revive();
+  sim.runUntil(() => logOf().directory === `${to}/t-0`, 'the end of the move');
+  expect(sim.linesWith('leads t-0 without offsets 1 to 1')).toHaveLength(1);
+  expect(valuesIn(disk, `${to}/t-0`)).toEqual(['a', 'c']);
+  const strays = disk.list(to).filter(({ name }) => name.endsWith('-stray'));
+  expect(strays.map(({ name }) => valuesIn(disk, `${to}/${name}`))).toEqual([['a', 'b', 'c']]);
+});
 
 it.each([
   ['min.compaction.lag.ms', 'b', 'abc'],

@@ -172,10 +172,11 @@ export class LogMoves {
     const isItsCopy = future.topicId === log.topicId && future.logDirectory !== log.logDirectory;
     const isUsable =
       !future.isOffline && future.gapStartOffset < 0 && !this.collides(log, future.logDirectory);
+    const wholeEndOffset = log.gapStartOffset >= 0 ? log.gapStartOffset : log.logEndOffset;
     if (!isItsCopy || !isUsable) {
       this.discard(future);
-    } else if (future.sizeBytes > 0 && future.logEndOffset > log.logEndOffset) {
-      // A power loss has taken records from the log that the copy still has.
+    } else if (future.sizeBytes > 0 && future.logEndOffset > wholeEndOffset) {
+      // A power loss has taken records from the log that the copy still has. The other replicas may never get them.
       this.discard(future);
       this.moveLog(log, future.logDirectory);
     } else {
