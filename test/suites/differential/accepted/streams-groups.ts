@@ -8,6 +8,11 @@ const [SHUTDOWN_APPLICATION, STATIC_LEAVE_EPOCH] = [4, -2];
 /** A source topic is missing, or a topic has the wrong number of partitions. */
 const UNUSABLE_TOPICS: readonly unknown[] = [1, 2];
 const TASK_KINDS = ['activeTasks', 'standbyTasks', 'warmupTasks'];
+const DERIVED_COUNT_PATHS = [
+  'groups.topology.subtopologies.stateChangelogTopics.partitions',
+  'groups.topology.subtopologies.repartitionSourceTopics.partitions',
+];
+const DERIVED_COUNTS = [1, 2, 3, 4].map((count) => [0, count] as const);
 
 function groupOf(scene: Scene): unknown {
   return scene.difference.parents[1]?.kafka['groupId'] ?? requested(scene, 'groupId')[0];
@@ -19,6 +24,16 @@ function heartbeats(scene: Scene, ...codes: string[]): Exchange[] {
     ({ step, kafka }) =>
       step.request['groupId'] === groupOf(scene) && codes.includes(String(kafka['errorCode'])),
   );
+}
+
+/** Returns whether members have sent heartbeats since a restart, and all have kept the epochs that they had before it. */
+function hasKeptEpochsSinceRestart(scene: Scene): boolean {
+  const all = presentHeartbeats(scene);
+  const before = all.filter(({ index }) => index < scene.restartIndex);
+  const hasKeptEpoch = ({ kafka }: Exchange): boolean =>
+    before.findLast((it) => it.kafka['memberId'] === kafka['memberId'])?.kafka['memberEpoch'] ===
+    kafka['memberEpoch'];
+  return all.length > before.length && all.slice(before.length).every(hasKeptEpoch);
 }
 
 /** Returns the successful heartbeats since the group was last deleted. */
@@ -96,17 +111,24 @@ export const STREAMS_DIFFERENCES: readonly Accepted[] = [
       "Kafka forgets the partition counts that it has derived for a new group's internal topics until the next heartbeat.",
     manual: 'A streams group is described before its second heartbeat',
     apis: ['StreamsGroupDescribe'],
-    paths: [
-      'groups.topology.subtopologies.stateChangelogTopics.partitions',
-      'groups.topology.subtopologies.repartitionSourceTopics.partitions',
-    ],
-    values: [1, 2, 3, 4].map((count) => [0, count]),
+    paths: DERIVED_COUNT_PATHS,
+    values: DERIVED_COUNTS,
     when: (scene) =>
       presentHeartbeats(scene)
         .slice(1)
         .every(
           ({ index, kafka }) => index < scene.restartIndex || Number(kafka['memberEpoch']) < 0,
         ),
+  },
+  {
+    name: 'streams-described-after-restart',
+    reason:
+      'A new coordinator of Kafka shows the partition counts that it has derived only after its next write.',
+    manual: 'A streams group is described before its second heartbeat',
+    apis: ['StreamsGroupDescribe'],
+    paths: DERIVED_COUNT_PATHS,
+    values: DERIVED_COUNTS,
+    when: hasKeptEpochsSinceRestart,
   },
   {
     name: 'streams-not-ready-filter',
