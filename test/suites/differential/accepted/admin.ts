@@ -11,6 +11,7 @@ import {
 } from './entry.ts';
 
 const APPEND = 2;
+const TIME_INDEX_ENTRY_BYTES = 12;
 
 /** Kafka's error has an entry for each name in the request, even for a repeated one or one beyond the limit, and no cursor. */
 function hasFailedEveryTopic({ difference: { kafka, odradek, path } }: Scene): boolean {
@@ -41,7 +42,37 @@ function setsNumberWithSpaces(scene: Scene, groupId: unknown): boolean {
     .some((it) => valuesAt(it, 'configs.value').some((value) => /^ \d+ $/.test(String(value))));
 }
 
+/** Returns whether the differing topic was created with an index that has no room for an entry of the time index. */
+function hasTinyIndex(scene: Scene): boolean {
+  const { odradek, parents } = scene.difference;
+  const names = [odradek, ...parents.map((it) => it.odradek)].flatMap((it) => valuesAt(it, 'name'));
+  const isTiny = (config: unknown): boolean =>
+    isMessage(config) &&
+    config['name'] === 'segment.index.bytes' &&
+    Number(config['value']) < TIME_INDEX_ENTRY_BYTES;
+  return earlier(scene, 'CreateTopics')
+    .flatMap(({ step }) => valuesAt(step.request, 'topics'))
+    .some((it) => names.includes(valuesAt(it, 'name')[0]) && valuesAt(it, 'configs').some(isTiny));
+}
+
 export const ADMIN_DIFFERENCES: readonly Accepted[] = [
+  {
+    name: 'index-below-one-entry',
+    reason: 'Kafka accepts a topic whose index cannot hold one entry, but fails to create its log.',
+    manual: 'A topic is created with `segment.index.bytes` below 12',
+    apis: ['DescribeLogDirs', 'ListOffsets', 'Produce'],
+    paths: [
+      'results.topics',
+      'topics.partitions.errorCode',
+      'responses.partitionResponses.errorCode',
+    ],
+    values: ({ difference: { kafka, odradek } }) =>
+      kafka === undefined
+        ? valuesAt(odradek, 'partitions').length > 0
+        : kafka === 'NOT_LEADER_OR_FOLLOWER' && odradek === 'NONE',
+    when: hasTinyIndex,
+    endsSequence: true,
+  },
   {
     name: 'scram-empty-password',
     reason: 'Kafka crashes on an empty salted password, which no client computes.',
