@@ -50,9 +50,14 @@ function hasTinyIndex(scene: Scene): boolean {
     isMessage(config) &&
     config['name'] === 'segment.index.bytes' &&
     Number(config['value']) < TIME_INDEX_ENTRY_BYTES;
-  return earlier(scene, 'CreateTopics')
-    .flatMap(({ step }) => valuesAt(step.request, 'topics'))
-    .some((it) => names.includes(valuesAt(it, 'name')[0]) && valuesAt(it, 'configs').some(isTiny));
+  const isIt = (topic: unknown): boolean => names.includes(valuesAt(topic, 'name')[0]);
+  const creation = earlier(scene, 'CreateTopics').findLast(
+    ({ step, kafka }) =>
+      step.request['validateOnly'] !== true &&
+      valuesAt(kafka, 'topics').some((it) => isIt(it) && valuesAt(it, 'errorCode')[0] === 'NONE'),
+  );
+  const topic = valuesAt(creation?.step.request, 'topics').find(isIt);
+  return valuesAt(topic, 'configs').some(isTiny);
 }
 
 export const ADMIN_DIFFERENCES: readonly Accepted[] = [
