@@ -176,7 +176,7 @@ export class LogMoves {
     if (!isItsCopy || !isUsable) {
       this.discard(future);
     } else if (future.sizeBytes > 0 && future.logEndOffset > wholeEndOffset) {
-      // A power loss has taken records from the log that the copy still has. The other replicas may never get them.
+      // A power loss has taken records from the log that the copy still has. If they returned, the followers could lack them.
       this.discard(future);
       this.moveLog(log, future.logDirectory);
     } else {

@@ -118,7 +118,7 @@ describe('a shard', () => {
     bench.load();
     const revert = vi.spyOn(GroupCore.prototype, 'revertSoftState').mockReturnValue(true);
     onTestFinished(() => revert.mockRestore());
-    vi.spyOn(bench.log.partition, 'isUnderMinIsr', 'get').mockReturnValue(true);
+    bench.log.isUnderMinIsr = true;
     bench.submit(commitCommand(1, 5));
     expect(bench.shard.isLoading).toBe(true);
     expect(bench.errors).toEqual([]);

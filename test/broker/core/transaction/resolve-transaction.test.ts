@@ -112,7 +112,7 @@ it('a shard forgets its oldest receipts', () => {
   expect(receipts.find({ ...COMMITTED, producerId: 5000 }, 'tx')).toBeDefined();
 });
 
-it("a shard keeps the receipts of an id's last completion until the id expires", () => {
+it("one busy id does not displace another's last completion, but its expiry removes it", () => {
   const receipts = new MarkerReceipts();
   receipts.add('quiet', [COMMITTED]);
   receipts.add('quiet', []);

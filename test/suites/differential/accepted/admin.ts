@@ -1,4 +1,5 @@
 /** The accepted differences that concern topics, configs, ACLs, quotas and credentials. */
+import { TIME_ENTRY_BYTES } from '../../../../src/broker/log/segments/time-index.ts';
 import { ConfigResourceType } from '../../../../src/protocol/config/resource-type.ts';
 import { isMessage, valuesAt } from '../step.ts';
 import {
@@ -11,7 +12,6 @@ import {
 } from './entry.ts';
 
 const APPEND = 2;
-const TIME_INDEX_ENTRY_BYTES = 12;
 
 /** Kafka's error has an entry for each name in the request, even for a repeated one or one beyond the limit, and no cursor. */
 function hasFailedEveryTopic({ difference: { kafka, odradek, path } }: Scene): boolean {
@@ -49,7 +49,7 @@ function hasTinyIndex(scene: Scene): boolean {
   const isTiny = (config: unknown): boolean =>
     isMessage(config) &&
     config['name'] === 'segment.index.bytes' &&
-    Number(config['value']) < TIME_INDEX_ENTRY_BYTES;
+    Number(config['value']) < TIME_ENTRY_BYTES;
   const isIt = (topic: unknown): boolean => names.includes(valuesAt(topic, 'name')[0]);
   const creation = earlier(scene, 'CreateTopics').findLast(
     ({ step, kafka }) =>
