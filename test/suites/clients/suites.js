@@ -53,19 +53,25 @@ import { runStreamsSuite } from './transactions/streams.js';
 import { runStreamsGroupsSuite } from './transactions/streams-groups.js';
 
 /** Defines a consumer group suite for one client. `program` is called after the client has been installed. */
-function groupSuite(name, step, program) {
-  const run = (context) => runGroupSuite(context, program());
+function groupSuite(name, step, program, options) {
+  const run = (context) => runGroupSuite(context, program(), options);
   // Five JVMs are CPU-heavy, so the Java suites do not count as waiting.
   return { name: `group-${name}`, needs: ['node', step], waits: step !== 'java', run };
 }
 
 const javaGroup = (kind) =>
   groupSuite(`java-${kind}`, 'java', () => javaProgram('GroupMember', kind));
+/**
+ * If a rebalance interrupts the ListOffsets request of `auto.offset.reset`, librdkafka 2.16 repeats the reset 500 ms later,
+ * although it is consuming by then. After another rebalance in that time, it rereads committed records, also on Apache Kafka.
+ */
 const confluentGroup = (protocol) =>
-  groupSuite(`confluent-${protocol}`, 'python', () => [
-    python(),
-    ['python/group_confluent.py', protocol],
-  ]);
+  groupSuite(
+    `confluent-${protocol}`,
+    'python',
+    () => [python(), ['python/group_confluent.py', protocol]],
+    { startsAtCommit: true },
+  );
 const pythonGroup = (name, file) => groupSuite(name, 'python', () => [python(), [file]]);
 const goGroup = (name, program, ...args) => groupSuite(name, 'go', () => [go(program), args]);
 

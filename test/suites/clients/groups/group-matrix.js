@@ -12,8 +12,10 @@
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { launcher } from '../../../support/process/odradek.js';
 import { Program } from '../../../support/process/program.js';
 import { startTarget } from '../../../support/process/target.js';
+import { run } from '../../../support/run.js';
 import { until } from '../../../support/until.js';
 import { tryCase } from '../run-case.js';
 import { GroupHistory } from './group-history.js';
@@ -218,7 +220,12 @@ class Scenario {
   }
 }
 
-async function runFlow(context, program) {
+function commitFirstOffsets(bootstrap) {
+  const command = ['groups', 'reset-offsets', 'group', '--topic', topic, '--to-earliest'];
+  return run(process.execPath, [launcher, ...command, '--execute', '-b', bootstrap]);
+}
+
+async function runFlow(context, program, startsAtCommit) {
   const kafka = connectKafkaJs(context.server.bootstrap);
   const admin = kafka.admin();
   const producer = connectProducer(kafka);
@@ -228,6 +235,7 @@ async function runFlow(context, program) {
   await producer.connect();
   try {
     await admin.createTopics({ topics: [{ topic, numPartitions: partitionCount }] });
+    if (startsAtCommit) await commitFirstOffsets(context.server.bootstrap);
     flow.start();
     await scenario.run();
     return `${await scenario.finish(admin)}, ${scenario.killCount} kills`;
@@ -241,10 +249,13 @@ async function runFlow(context, program) {
   }
 }
 
-/** Runs the suite for one client. `program` is the command that starts a member. */
-export async function runGroupSuite(context, program) {
+/**
+ * Runs the suite for one client. `program` is the command that starts a member. With `startsAtCommit`, the group has
+ * committed offsets before its first member joins.
+ */
+export async function runGroupSuite(context, program, { startsAtCommit = false } = {}) {
   const dataDir = join(context.directory, 'data');
   context.server = await startTarget(context.target, dataDir, { configs: brokerConfigs });
   const showLog = () => console.log(`the end of the broker's log:\n${context.server.logTail()}`);
-  await tryCase(context, 'members', () => runFlow(context, program), showLog);
+  await tryCase(context, 'members', () => runFlow(context, program, startsAtCommit), showLog);
 }
