@@ -19,8 +19,8 @@ const cleanups = [];
 /** In place of a test's context, this keeps a client running until the file's last test has ended. */
 const file = { after: (cleanup) => cleanups.push(cleanup) };
 
-async function connectProducer(context) {
-  const producer = kafka.producer();
+async function connectProducer(context, options) {
+  const producer = kafka.producer(options);
   context.after(() => producer.disconnect());
   await producer.connect();
   return producer;
@@ -176,7 +176,8 @@ async function awaitedEvent() {
 async function monitoredInput() {
   const databaseMs = 200;
   const commits = version !== 'uncommitted';
-  const producer = await connectProducer(file);
+  // The retries take 9.3 s. With their random factor, they can outlast the check's outage of 15 s, and leave no verdict.
+  const producer = await connectProducer(file, { retry: { factor: 0 } });
   let bill = (key) => producer.send({ topic: 'bills', messages: [{ key, value: 'bill' }] });
   await consume(file, 'orders', () => ({
     autoCommit: commits,
