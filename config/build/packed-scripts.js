@@ -10,10 +10,10 @@ const path = fileURLToPath(new URL('../../package.json', import.meta.url));
 const names = ['"prepare":', '"prepare-clone":'];
 const [from, to] = process.argv[2] === '--undo' ? names.toReversed() : names;
 
-const { atime, mtime } = statSync(path);
+const { atimeMs, mtimeMs } = statSync(path);
 // Other processes may read the file meanwhile, so it is replaced in one step. It keeps its mtime, so that the build does
 // not look out of date.
 const next = `${path}.next`;
 writeFileSync(next, readFileSync(path, 'utf8').replace(from, to));
-utimesSync(next, atime, mtime);
+utimesSync(next, atimeMs / 1000, mtimeMs / 1000);
 renameSync(next, path);

@@ -47,13 +47,14 @@ const run = (script: string): void => {
 
 it('restores package.json after a pack that was interrupted', () => {
   const path = join(clone, 'package.json');
+  utimesSync(path, 1_700_000_000.0004, 1_700_000_000.0004);
   const { mtimeMs } = statSync(path);
   const text = readFileSync(path, 'utf8');
   run('config/build/packed-scripts.js');
   expect(JSON.parse(readFileSync(path, 'utf8')).scripts).not.toHaveProperty('prepare');
   run('config/build/build.js');
   expect(readFileSync(path, 'utf8')).toBe(text);
-  expect(statSync(path).mtimeMs).toBeCloseTo(mtimeMs, 0);
+  expect(statSync(path).mtimeMs).toBeCloseTo(mtimeMs, 1);
 });
 
 function installCompiler(script: string): void {
