@@ -38,8 +38,12 @@ const managers = {
   },
   'yarn 1': {
     path: ['yarn', 'bin', 'yarn.js'],
-    add: (spec) => ['add', '--network-timeout', '600000', spec],
-    environment: async () => ({ npm_config_registry: await registry() }),
+    add: (spec) => ['add', spec],
+    // Unlike `--network-timeout`, the variable also applies while Yarn prepares a Git dependency.
+    environment: async () => ({
+      npm_config_registry: await registry(),
+      YARN_NETWORK_TIMEOUT: '600000',
+    }),
   },
   'yarn 4': { ...yarn4, start: ['node'] },
   'yarn 4, node-modules': {
