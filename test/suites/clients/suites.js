@@ -62,15 +62,16 @@ function groupSuite(name, step, program, options) {
 const javaGroup = (kind) =>
   groupSuite(`java-${kind}`, 'java', () => javaProgram('GroupMember', kind));
 /**
- * If a rebalance interrupts the ListOffsets request of `auto.offset.reset`, librdkafka 2.16 repeats the reset 500 ms later,
- * although it is consuming by then. After another rebalance in that time, it rereads committed records, also on Apache Kafka.
+ * If a pause interrupts the ListOffsets request of `auto.offset.reset`, librdkafka 2.16 repeats the reset 500 ms later. After
+ * another pause in that time, it rereads its records, also on Apache Kafka. An incremental rebalance pauses the partitions that
+ * a member keeps, so the group with the consumer protocol avoids the reset.
  */
 const confluentGroup = (protocol) =>
   groupSuite(
     `confluent-${protocol}`,
     'python',
     () => [python(), ['python/group_confluent.py', protocol]],
-    { startsAtCommit: true },
+    { startsAtCommit: protocol === 'consumer' },
   );
 const pythonGroup = (name, file) => groupSuite(name, 'python', () => [python(), [file]]);
 const goGroup = (name, program, ...args) => groupSuite(name, 'go', () => [go(program), args]);

@@ -6,9 +6,12 @@ import griffe
 
 
 def is_new_hook_argument(change: griffe.Breakage) -> bool:
-    """Only pytest calls a hook, and it passes whichever of its arguments the hook names."""
-    is_hook = change.obj.path.startswith("odradek.pytest_plugin.pytest_")
-    return is_hook and change.kind is griffe.BreakageKind.PARAMETER_ADDED_REQUIRED
+    """Only pytest calls this hook, and it passes `call` if the hook names it."""
+    return (
+        change.obj.path == "odradek.pytest_plugin.pytest_runtest_makereport"
+        and change.kind is griffe.BreakageKind.PARAMETER_ADDED_REQUIRED
+        and change.new_value.name == "call"
+    )
 
 
 released = griffe.load("odradek", search_paths=[sys.argv[1]], resolve_aliases=True)
