@@ -10,7 +10,7 @@ import type { Step } from './step.ts';
 
 /** After this many repetitions of a step, two equally likely results have both occurred, except once in 65,000 searches. */
 const REPETITIONS = 16;
-/** The sizes of the groups of runs. The later ones replace runs that another race has ended before that step. */
+/** The sizes of the groups of runs. The later ones replace runs in which another race has kept the field from occurring. */
 const WAVES = [1, 3, 12, 12, 12, 12, 12];
 /** A busy Kafka can need longer than a ShareFetch waits to load or write the state of its partition. */
 const PATIENT_WAIT_MS = 5000;
@@ -53,7 +53,11 @@ export async function withoutRaces(
     const outcomes = await Promise.all(
       Array.from({ length }, () => runInTime(arena, repeated, varies)),
     );
-    reachedCount += outcomes.filter(({ stepCount }) => stepCount === repeated.length).length;
+    reachedCount += outcomes.filter(
+      (outcome) =>
+        outcome.stepCount === repeated.length &&
+        !remaining.some((scene) => kafkaHidesField(scene, outcome)),
+    ).length;
     remaining = remaining.filter(
       (scene) => !outcomes.some((outcome) => !outcome.isOverdue && kafkaVaries(scene, outcome)),
     );
@@ -66,9 +70,19 @@ function withPatience(step: Step): Step {
   return { ...step, request: { ...step.request, maxWaitMs: PATIENT_WAIT_MS } };
 }
 
-function kafkaVaries({ exchange, difference }: Scene, { exchanges }: Outcome): boolean {
+function kafkaVaries(scene: Scene, outcome: Outcome): boolean {
+  return pathsChangedByKafka(scene, outcome).includes(scene.difference.path);
+}
+
+/** Returns whether Kafka has changed what contains the field, for example by assigning another topic, or has failed it. */
+function kafkaHidesField(scene: Scene, outcome: Outcome): boolean {
+  return pathsChangedByKafka(scene, outcome).some((path) =>
+    scene.difference.path.startsWith(`${path}.`.replace(/\b(errorCode|outcome)\.$/, '')),
+  );
+}
+
+function pathsChangedByKafka({ exchange }: Scene, { exchanges }: Outcome): string[] {
   const again = exchanges.find(({ index }) => index === exchange.index);
-  if (again === undefined) return false;
-  const changes = compareResponses({ kafka: exchange.kafka, odradek: again.kafka });
-  return changes.some(({ path }) => path === difference.path);
+  if (again === undefined) return [];
+  return compareResponses({ kafka: exchange.kafka, odradek: again.kafka }).map(({ path }) => path);
 }

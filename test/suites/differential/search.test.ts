@@ -9,9 +9,9 @@ import { PLAIN, SETUPS } from './setups.ts';
 import { shrink } from './shrink.ts';
 import type { RequestStep, Step } from './step.ts';
 
-type Broker = (received: readonly RequestStep[]) => number;
+type Broker = (received: readonly RequestStep[]) => unknown;
 
-/** Returns a pair of brokers whose only response is a number, which they compute from the steps so far. */
+/** Returns a pair of brokers whose response has one value, which they compute from the steps so far. */
 function arenaOf(kafka: Broker, odradek: Broker) {
   const peerOf = (broker: Broker): Peer => {
     const received: RequestStep[] = [];
@@ -68,6 +68,23 @@ describe('a difference', () => {
   ])('%s', async (_, kafka, odradek, remaining) => {
     const arena = arenaOf(kafka, odradek);
     expect(await withoutRaces(arena, steps, await arena.run(steps))).toHaveLength(remaining);
+  });
+
+  it.each([
+    ['another topic', [{ name: 'b', partitions: [0] }]],
+    ['an error', [{ name: 'a', errorCode: 'UNKNOWN_TOPIC_ID', partitions: [1] }]],
+  ])('is repeated further if Kafka responds with %s instead of the field', async (_, instead) => {
+    const assigned = (partition: number) => [{ name: 'a', partitions: [partition] }];
+    const remainingIf = async (lateResponse: unknown) => {
+      const responses = [assigned(0), ...Array(16).fill(instead), lateResponse];
+      const arena = arenaOf(
+        () => responses.shift() ?? assigned(0),
+        () => assigned(1),
+      );
+      return withoutRaces(arena, steps, await arena.run(steps));
+    };
+    expect(await remainingIf(assigned(1))).toEqual([]);
+    expect(await remainingIf(assigned(0))).toHaveLength(1);
   });
 
   it('is a race if Kafka only needs longer than a ShareFetch waits', async () => {
