@@ -18,7 +18,8 @@ const FAULTS = {
   throw: () => setTimeout(() => { throw new Error('from a timer'); }),
   reject: () => void Promise.reject(new Error('unhandled')),
   leak: () => { for (;;) kept.push(new Array(10_000).fill(kept.length)); },
-  allocate: () => kept.push(new Array(30_000_000).fill({})),
+  // V8 grants the first such array beyond the limit, and fails at the next collection, which another connector could cause.
+  allocate: () => { for (;;) kept.push(new Array(30_000_000).fill({})); },
   buffers: () => { for (let count = 0; count < 64; count++) kept.push(Buffer.alloc(2 ** 23, 1)); for (;;); },
   spin: () => { writeFileSync('spinning', ''); for (;;); },
 };
