@@ -291,8 +291,12 @@ class Parser {
     const low = this.element();
     if (low === '-' && !isFirst && this.source[this.at] !== ']') this.fail('invalid range end');
     if (/^-[^\]]/.test(this.source.slice(this.at, this.at + 2))) {
-      this.at++;
-      return this.range(low, this.element());
+      const end = ++this.at;
+      const high = this.element();
+      // An equivalence class such as `[=a=]` cannot start or end a range, unlike `[.a.]`.
+      if ([start, end].some((it) => this.source.startsWith('[=', it)))
+        this.fail('invalid range end');
+      return this.range(low, high);
     }
     if (typeof low !== 'string')
       return {

@@ -77,6 +77,8 @@ export const GREP: Generator = {
     `echo '{"state":"RUNNING"}' | grep -E '{"state":"(RUNNING|PAUSED)"}'`,
     String.raw`printf 'aa\nab\n' | grep '\(.\)\1'; echo ab | grep -oE '(x?)b\1+'`,
     `echo a | grep 'a\\('; echo $?; grep a missing`,
+    `for r in '[[=a=]-z]' '[a-[=z=]]' '[[=a=]-[.a.]]' '[[=a=]-]' '[[.a.]-[.z.]]' '[=-a]' '[Z-[]=]'; do
+      echo a | grep -e "$r"; echo $?; echo a | grep -iE "$r"; echo $?; echo a | sed "s/$r/x/"; echo $?; done`,
   ],
 };
 
