@@ -112,7 +112,7 @@ export const SUITES = [
   {
     name: 'released',
     main: 'test/suites/released/main.js',
-    summary: "the examples and tests of released commits, against today's build",
+    summary: "what the last release's manual shows, against today's build",
     needsRelease: true,
     isExclusiveInFull: true,
     isLong: true,

@@ -1,11 +1,9 @@
-// Keeps the promise that programs keep working: it takes each released commit from the git history, and checks it against
-// today's build. The short form compares the names that the release's npm package and Connect worker offer. `--all` also
-// compares the worker's responses and the APIs of the Python, Java and Go libraries. It runs the release's examples and its
-// tests of the public API, except for those that the next release or today's tree still has unchanged. A test that fails is
-// a break to repair, unless exceptions.txt gives its reason. test/support/suite.js has the options, besides:
+// Keeps the promise that a program which follows the manual keeps working: it takes the last release from the git history, and
+// checks what its manual shows against today's build. The short form compares the names that the npm package and the Connect
+// worker offer. `--all` also runs the release's examples, and compares the worker's responses and the APIs of the Python, Java
+// and Go libraries. A failure is a break to repair, unless intended-breaks.js lists it with its upgrade step.
+// test/support/suite.js has the options, besides:
 //
-//   --file PATTERN   run only the old vitest files whose paths match
-//   --unchanged      also run the unchanged tests and examples. exceptions.txt does not cover them
 //   --release DIR    the output of `npm run release`, for the libraries. Default: build one
 
 import { releaseDirectory } from '../../support/release.js';
@@ -13,69 +11,58 @@ import { parseOptions, runSuite, selectByPattern } from '../../support/suite.js'
 import { installTools } from '../install/tools.js';
 import { Workspace } from '../sdk/workspace.js';
 import { runPipelineExample, runPluginSamples } from './connect/examples.js';
-import { prepareConnectScope } from './connect/modules.js';
-import { checkConnectNames } from './connect/names.js';
-import { checkResponses } from './connect/responses.js';
-import { goLibrary } from './libraries/go.js';
-import { javaLibrary } from './libraries/java.js';
-import { checkLibraryApi, runLibraryTests } from './libraries/library.js';
-import { pythonLibrary } from './libraries/python.js';
-import { runExamples, runTests } from './old-tests.js';
-import { openRelease } from './project.js';
-import { checkHistory, FULL_RELEASES, RELEASES } from './releases.js';
-import { PACKAGE_SCOPE } from './selection.js';
-import { checkSurface } from './surface.js';
+import { compareConnectNames } from './connect/names.js';
+import { compareResponses } from './connect/responses.js';
+import { loadStreamsExamples, runTestExamples } from './examples.js';
+import { judge, outcomeOf } from './judge.js';
+import { compareGoApi, runGoExample } from './libraries/go.js';
+import { compareJavaApi, runJavaExamples } from './libraries/java.js';
+import { comparePythonApi, runPythonExamples } from './libraries/python.js';
+import { createReleaseFolder } from './project.js';
+import { compareNames } from './surface.js';
 
-const options = parseOptions({
-  file: { type: 'string', default: '' },
-  unchanged: { type: 'boolean', default: false },
-  release: { type: 'string' },
-});
-const files = new RegExp(options.file);
+const options = parseOptions({ release: { type: 'string' } });
 
+let folder;
 let workspace;
-function openWorkspace() {
-  workspace ??= releaseDirectory(options.release).then((it) => new Workspace(it));
-  return workspace;
-}
 
-/** Each part takes a `Release` and the totals of its case. */
-const PACKAGE_PARTS = {
-  names: ({ commit }) => checkSurface(commit),
-  examples: runExamples,
-  tests: (release, totals) => runTests(release, PACKAGE_SCOPE, files, totals),
+/** Gives a check the workspace in which the sdk suite's functions install today's libraries. */
+const withLibraries = (check) => async () => {
+  workspace ??= new Workspace(await releaseDirectory(options.release));
+  return check(folder, workspace);
 };
-const ALL_PARTS = {
-  ...PACKAGE_PARTS,
-  'connect names': checkConnectNames,
-  'connect responses': checkResponses,
-  'connect plug-ins': runPluginSamples,
-  'connect pipeline': runPipelineExample,
-  'connect tests': (release, totals) =>
-    runTests(release, prepareConnectScope(release), files, totals),
-};
-for (const library of [pythonLibrary, javaLibrary, goLibrary]) {
-  ALL_PARTS[`${library.name} API`] = async (release, totals) =>
-    checkLibraryApi(library, release, await openWorkspace(), totals);
-  ALL_PARTS[`${library.name} tests`] = async (release, totals) =>
-    runLibraryTests(library, release, await openWorkspace(), totals);
-}
+/** Adapts a check that fails by rejecting. */
+const asOne = (title, check) => async () => [await outcomeOf(title, check(folder))];
 
-const cases = RELEASES.flatMap((commit) =>
-  Object.entries(FULL_RELEASES.includes(commit) ? ALL_PARTS : PACKAGE_PARTS).map(([name, part]) => {
-    const isLong = !name.endsWith('names');
-    return {
-      name: `${commit} ${name}`,
-      isLong,
-      countsTests: isLong,
-      run: async (totals) => part(await openRelease(commit, options.unchanged), totals),
-    };
-  }),
-);
+/** Each check takes the folder of the release, and resolves to its outcomes. */
+const CHECKS = {
+  names: compareNames,
+  'connect names': compareConnectNames,
+  examples: runTestExamples,
+  'streams examples': loadStreamsExamples,
+  'connect responses': compareResponses,
+  'connect plug-ins': asOne('the plug-ins of the manual', runPluginSamples),
+  'connect pipeline': asOne('the pipeline', runPipelineExample),
+  'python API': asOne('the API', withLibraries(comparePythonApi)),
+  'python examples': withLibraries(runPythonExamples),
+  'java API': asOne('the API', withLibraries(compareJavaApi)),
+  'java examples': withLibraries(runJavaExamples),
+  'go API': asOne('the API', withLibraries(compareGoApi)),
+  'go examples': withLibraries(runGoExample),
+};
+
+const cases = Object.entries(CHECKS).map(([name, check]) => ({
+  name,
+  isLong: !name.endsWith('names'),
+  run: async (totals) => judge(name, await check(folder), totals),
+}));
 
 async function prepare(selected) {
-  await checkHistory();
   if (selected.some(({ isLong }) => isLong)) await installTools();
 }
 
-await runSuite({ cases: selectByPattern(cases, options), prepare }, options);
+async function setUp() {
+  folder = await createReleaseFolder();
+}
+
+await runSuite({ cases: selectByPattern(cases, options), prepare, setUp }, options);

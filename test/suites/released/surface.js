@@ -1,43 +1,47 @@
-// Compares the names that a release offers with today's: entry points, exports, commands, options, metrics and configs.
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+// Compares the names that the last release offers with today's: entry points, exports, commands, options, metrics and configs.
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseSync } from 'rolldown/utils';
 import { root } from '../../support/run.js';
-import { LIBRARIES, releasedModule, releaseFolder } from './project.js';
+import { loadModules } from './project.js';
+
+/** The sources of the package's libraries, and their specifiers. */
+const LIBRARIES = new Map([
+  ['src/index.ts', 'odradek'],
+  ['src/testing/index.ts', 'odradek/testing'],
+  ['src/testing/vitest/index.ts', 'odradek/vitest'],
+  ['src/testing/jest/index.ts', 'odradek/jest'],
+  ['src/testing/hosted/index.ts', 'odradek/hosted'],
+  ['src/streams/index.ts', 'odradek/streams'],
+  ['src/connect/index.ts', 'odradek/connect'],
+]);
 
 /** A metric or a config of Odradek's own. A name that goes on with a placeholder or as a file name is neither. */
 const OWN_NAME =
   /(?<![\w./-])odradek(?:(?:_[a-z0-9]+){2,}|(?:\.[a-z0-9]+){2,})(?![\w*<{]|\.[\w*<{])/g;
 
-/** Rejects with the names of a release that today's build lacks. */
-export async function checkSurface(commit) {
-  const folder = await releaseFolder(commit);
-  const [before, now] = await Promise.all([
-    namesOf(folder, releasedModule(folder, 'src/cli/program.ts')),
-    namesOf(root, '../../../dist/cli/program.js'),
-  ]);
-  const missing = [...before].filter((name) => !now.has(name));
-  if (missing.length > 0) throw new Error(`today's build lacks:\n${missing.join('\n')}`);
+export async function compareNames(folder) {
+  const [before, now] = await Promise.all([folder, root].map(namesOf));
+  return [...before].map((title) => ({ title, failure: now.has(title) ? null : 'is missing' }));
 }
 
-async function namesOf(folder, program) {
-  const { newProgram } = await import(program);
+async function namesOf(folder) {
+  const { newProgram } = await loadModules(folder, /^src\/cli\/program\.ts$/);
   const read = (path) => readFileSync(join(folder, path), 'utf8');
   const pages = ['README.md', ...pagesOf(folder)];
   return new Set([
     ...Object.keys(JSON.parse(read('package.json')).exports).map((it) => `the entry point ${it}`),
-    ...[...LIBRARIES]
-      .filter(([source]) => existsSync(join(folder, source)))
-      .flatMap(([source, name]) => exportsOf(source, read(source)).map((it) => `${it} of ${name}`)),
+    ...[...LIBRARIES].flatMap(([source, name]) =>
+      exportsOf(source, read(source)).map((it) => `${it} of ${name}`),
+    ),
     ...commandLinesOf(newProgram(), 'odradek'),
     ...pages.flatMap((page) => read(page).match(OWN_NAME) ?? []),
   ]);
 }
 
 function pagesOf(folder) {
-  if (!existsSync(join(folder, 'docs'))) return [];
   return readdirSync(join(folder, 'docs'), { recursive: true })
-    .filter((name) => name.endsWith('.md'))
+    .filter((name) => name.endsWith('.md') && !name.startsWith('internals'))
     .map((name) => join('docs', name));
 }
 

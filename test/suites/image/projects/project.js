@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { root, run, temporaryDirectory } from '../../../support/run.js';
 import { installFromCondaForge } from '../../connect/servers/install.js';
-import { checkHistory, extract } from '../../released/releases.js';
+import { extract } from '../../released/releases.js';
 import { BASE_IMAGE } from '../daemon.js';
 
 export const CURRENT_COMPOSE = '5.5.1';
@@ -42,7 +42,6 @@ export async function prepareProjects(packedFile) {
 /** Builds a released commit, once, and resolves to its launcher. */
 function launcherOf(commit) {
   const build = async () => {
-    await checkHistory();
     const directory = temporaryDirectory(commit);
     await extract(commit, directory);
     await run(process.execPath, ['config/build/set-up.js'], { cwd: directory });

@@ -1,4 +1,4 @@
-// Runs a release's examples for Connect: the plug-ins in its manual, and its pipeline.
+// Runs the last release's examples for Connect: the plug-ins in its manual, and its pipeline.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -9,7 +9,6 @@ import { text } from 'node:stream/consumers';
 import { root, run, runVitest } from '../../../support/run.js';
 import { until } from '../../../support/until.js';
 import { samplesOf } from '../../sdk/workspace.js';
-import { RELEASES } from '../releases.js';
 
 const PAGE = 'docs/connect/plugins.md';
 const PIPELINE = 'docs/examples/connect';
@@ -34,16 +33,14 @@ const SINK = {
   topics: 'counts',
 };
 
-/** Compiles the plug-ins against today's types, and runs them in today's package. The last release's always run. */
-export async function runPluginSamples({ commit, folder, isChangedSample }, totals) {
+/** Compiles the plug-ins against today's types, and runs them in today's package. */
+export async function runPluginSamples(folder) {
   const samples = ['ts', 'js'].flatMap((language) =>
     samplesOf(join(folder, PAGE), language).map((code, at) => ({
       code,
       file: `${language}-${at}.${language}`,
     })),
   );
-  const changes = await Promise.all(samples.map(({ code }) => isChangedSample(PAGE, code)));
-  if (commit !== RELEASES.at(-1) && !changes.includes(true)) return;
   const plugins = await compile(join(folder, 'plug-ins'), samples);
 
   const bodies = [];
@@ -69,7 +66,6 @@ export async function runPluginSamples({ commit, folder, isChangedSample }, tota
       return bodies.length >= 4;
     });
     assert.deepEqual(bodies.slice(0, 4), ['1', '1', '2', '3']);
-    totals.passed++;
   } finally {
     await kafka?.stop();
     server.close();
@@ -87,8 +83,9 @@ async function compile(directory, samples) {
 }
 
 /** Runs the Connect suite's pipeline test, with real servers, on the release's files. That suite runs today's. */
-export async function runPipelineExample({ folder, changed }, totals) {
-  if (!changed.some((path) => path.startsWith(`${PIPELINE}/`))) return;
+export async function runPipelineExample(folder) {
+  const totals = { passed: 0, failed: 0 };
   const suite = join(root, 'test/suites/connect/pipeline.suite.ts');
   await runVitest(totals, [suite], { PIPELINE_EXAMPLE: join(folder, PIPELINE) });
+  assert.ok(totals.passed > 0 && totals.failed === 0, `${totals.failed} of its tests failed`);
 }

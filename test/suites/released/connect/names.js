@@ -1,19 +1,16 @@
-// Compares what a release's Connect worker accepts with today's: REST routes, worker settings, the class names, aliases and
+// Compares what the last release's Connect worker accepts with today's: REST routes, worker settings, the class names, aliases and
 // versions of its plug-ins, and their settings.
 import assert from 'node:assert/strict';
 import { root } from '../../../support/run.js';
-import { judge, readExceptions } from '../exceptions.js';
-import { loadConnect } from './modules.js';
+import { loadModules } from '../project.js';
 
 const MODULES =
   /^src\/connect\/(?:http\/\w+-routes|worker\/plugins\/catalog|core\/(?:framework-config|plugin-version)|start\/worker-properties|data\/(?:config|setting-support))\.ts$/;
-/** The FILE of these checks in exceptions.txt. */
-const FILE = 'test/connect-names';
 
-export async function checkConnectNames({ commit, folder }, totals) {
-  const [before, now] = await Promise.all([folder, root].map((it) => loadConnect(it, MODULES)));
+export async function compareConnectNames(folder) {
+  const [before, now] = await Promise.all([folder, root].map((it) => loadModules(it, MODULES)));
   const outcomes = [];
-  const add = (title, failure) => outcomes.push({ file: FILE, title, failure });
+  const add = (title, failure) => outcomes.push({ title, failure });
   for (const namesOf of [routesOf, workerSettingsOf]) {
     const [former, current] = [namesOf(before), namesOf(now)];
     assert.notEqual(former.size, 0);
@@ -39,8 +36,7 @@ export async function checkConnectNames({ commit, folder }, totals) {
       if (failure !== null) add(`${name} of ${former.className}`, failure);
     }
   }
-  const exceptions = readExceptions(commit).filter(({ file }) => file === FILE);
-  judge(commit, outcomes, exceptions, totals);
+  return outcomes;
 }
 
 function routesOf(connect) {
@@ -92,11 +88,10 @@ function describe(connect, plugin) {
   delete typed['connector.plugin.version'];
   const named = { ...typed, ...others.renamed, ...others.replaced, ...others.tuning };
   const setting = (name) => {
-    const definition = typed[connect.currentName?.(others, name) ?? name];
-    // The first release had only typed settings.
+    const definition = typed[connect.currentName(others, name)];
     const status = definition
       ? (definition.support ?? 'implemented')
-      : (connect.pluginSettingStatus?.(plugin, name).status ?? 'unknown');
+      : connect.pluginSettingStatus(plugin, name).status;
     return {
       definition,
       status,

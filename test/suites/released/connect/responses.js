@@ -1,27 +1,23 @@
-// Sends the same requests to a release's own worker and to today's, and compares the statuses and the JSON fields with their
-// types. Unlike in the old tests, which compare whole bodies, a new field hides no later difference.
-import assert from 'node:assert/strict';
+// Sends the same requests to the last release's own worker and to today's, and compares the statuses and the JSON fields with their
+// types. A new field is no break.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root, temporaryDirectory } from '../../../support/run.js';
 import { until } from '../../../support/until.js';
-import { loadConnect } from './modules.js';
+import { loadModules } from '../project.js';
 
-const MODULES = /\/(?:connect-app|open-runtime|worker-settings|plugins\/catalog)\.ts$/;
+const MODULES =
+  /^src\/connect\/.*(?:connect-app|open-runtime|worker-settings|plugins\/catalog)\.ts$/;
 const TIMEOUT_MS = 120_000;
 const LOGGER = { level: 'warn', debug() {}, info() {}, warn() {}, error() {} };
 
-let today;
-
-export async function checkResponses({ folder }, totals) {
-  today ??= await collectFields(root);
-  const missing = [...(await collectFields(folder))].filter((it) => !today.has(it));
-  assert.ok(missing.length === 0, `today's responses lack:\n${missing.join('\n')}`);
-  totals.passed++;
+export async function compareResponses(folder) {
+  const [before, now] = [await collectFields(folder), await collectFields(root)];
+  return [...before].map((title) => ({ title, failure: now.has(title) ? null : 'is missing' }));
 }
 
 async function collectFields(folder) {
-  const connect = await loadConnect(folder, MODULES);
+  const connect = await loadModules(folder, MODULES);
   const { startTestBroker } = await import('../../../../dist/testing/index.js');
   const { listenLazily } = await import('../../../../dist/http/lazy-server.js');
   const kafka = await startTestBroker({ topics: { lines: { partitions: 1 } } });
@@ -35,8 +31,6 @@ async function collectFields(folder) {
     opening = connect.openConnectApp({
       ...{ connectors: [], settings, runtime, logger: LOGGER, listenHost: '127.0.0.1' },
       address: { scheme: 'http', host: '127.0.0.1', port: server.port },
-      // Only the first release takes this option.
-      resolveVariables: (text) => text,
     });
     await opening;
     const client = new RecordingClient(`http://127.0.0.1:${server.port}`);

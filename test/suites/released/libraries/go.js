@@ -1,17 +1,15 @@
-// The Go library. The Go project's apidiff compares its API.
+// The API and the example of the last release's Go library. The Go project's apidiff compares the API.
 import assert from 'node:assert/strict';
-import { readFileSync, symlinkSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
-import { temporaryDirectory } from '../../../support/run.js';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { installModule } from '../../sdk/go.js';
 import { findGoFailure } from './reports.js';
 
 const APIDIFF = 'golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f';
 const EXAMPLE = 'docs/examples/go';
-/** The tests named `TestFails…` fail on purpose. */
-const TEST_NAME = /(?<=^func )Test(?!Fails|Main\()\w+/gm;
+const TEST_NAME = /(?<=^func )Test(?!Main\()\w+/gm;
 
-async function compareApi(workspace, checkout) {
+export async function compareGoApi(checkout, workspace) {
   await workspace.run('go', ['install', APIDIFF], { env: { GOBIN: workspace.directory } });
   const apidiff = (cwd, ...args) =>
     workspace.run(join(workspace.directory, 'apidiff'), args, { cwd });
@@ -24,29 +22,20 @@ async function compareApi(workspace, checkout) {
 }
 
 /** Each test has its own process, because a panic would end the tests after it. */
-async function runGoTests(workspace, { folders, tests }) {
-  const cwd = workspace.copy(...folders);
+export async function runGoExample(checkout, workspace) {
+  const cwd = workspace.copy(join(checkout, EXAMPLE));
   await installModule(workspace, cwd);
   const program = join(cwd, 'released.test');
   await workspace.run('go', ['test', '-c', '-o', program], { cwd });
-  // The tests of hosts look for the executable on the PATH.
-  const bin = temporaryDirectory('bin');
-  symlinkSync(workspace.executable, join(bin, 'odradek'));
-  const env = { PATH: `${bin}${delimiter}${workspace.env.PATH}` };
+  const tests = readdirSync(cwd)
+    .filter((name) => name.endsWith('_test.go'))
+    .map((name) => join(cwd, name));
   const results = [];
   for (const title of tests.flatMap((path) => readFileSync(path, 'utf8').match(TEST_NAME) ?? [])) {
     const output = await workspace
-      .run(program, ['-test.v', `-test.run=^${title}$`], { cwd, env })
+      .run(program, ['-test.v', `-test.run=^${title}$`], { cwd })
       .catch(({ message }) => message.replace(/^.*: ended with [12]\n/, ''));
     results.push({ title, failure: findGoFailure(title, output) });
   }
   return results;
 }
-
-/** @type {import('./library.js').Library} */
-export const goLibrary = {
-  name: 'go',
-  compareApi,
-  testFile: /_test\.go$/,
-  projects: [{ folders: [EXAMPLE, 'test/suites/sdk/go'], run: runGoTests }],
-};

@@ -2,7 +2,7 @@
 
 const ENTITIES = { lt: '<', gt: '>', amp: '&', quot: '"', apos: "'", '#10': '\n' };
 
-/** @returns {import('./library.js').Result[]} */
+/** @returns {import('../judge.js').Outcome[]} */
 export function parseJUnitReport(xml) {
   const cases = xml
     .replace(/<!\[CDATA\[.*?\]\]>/gs, '')
