@@ -14,7 +14,7 @@ import {
   topic,
   tumbling,
 } from '../../src/streams/index.ts';
-import { input, loggerInto, output, start, startKafka } from './instances.ts';
+import { input, output } from './instances.ts';
 
 const late = topic('late', { key: text, value: text });
 const at = (...times: number[]) =>
@@ -87,22 +87,16 @@ it('a join accepts two codecs that give the same bytes', () => {
   expect(() => app.test({ partitions: 3 })).not.toThrow();
 });
 
-it('flatMapValues warns once that it splits a string', async () => {
-  const app = streams('app');
-  app
-    .stream(input)
-    .flatMapValues((line) => line)
-    .to(output);
-  const kafka = await startKafka();
-  await kafka.produce('input', [
-    { key: 'k', value: 'ab' },
-    { key: 'k', value: 'c' },
-  ]);
-  const warnings: string[] = [];
-  await start(app, kafka, { logger: loggerInto(warnings) });
-  const records = await kafka.records('output', { count: 3, decode: String });
-  expect(records.map(({ value }) => value)).toEqual(['a', 'b', 'c']);
-  expect(warnings).toEqual([expect.stringContaining('splits a string or a Buffer')]);
+it('flatMapValues fails a record for which it gets a string, and splits the advised list', async () => {
+  const valuesOf = async (mapper) => {
+    const app = streams('app');
+    app.stream(input).flatMapValues(mapper).to(output);
+    const test = app.test();
+    await test.send(input, [{ key: 'k', value: 'ab' }]);
+    return test.read(output).map(({ value }) => value);
+  };
+  await expect(valuesOf((line) => line)).rejects.toThrow('returned a string or a Buffer');
+  expect(await valuesOf((line) => [...line])).toEqual(['a', 'b']);
 });
 
 it('the record cache keeps copies of keys and headers instead of views of the fetched bytes', async () => {

@@ -47,7 +47,7 @@ describe('types and names', () => {
     const totals = app
       .stream(orders)
       .groupBy((order) => order.userId, { key: text })
-      .windowedBy(tumbling('1m'))
+      .windowedBy(tumbling('1m', { grace: 0 }))
       .aggregate(
         () => 0,
         (sum, order) => sum + order.total,

@@ -108,7 +108,7 @@ describe('the state of an earlier release', () => {
       .flatMapValues((line) => line.split(' '))
       .groupBy((word) => word, { name: 'by-word', key: text });
     const total = byWord.count({ name: 'total' });
-    const hourly = byWord.windowedBy(tumbling('1h')).count({ name: 'hourly' });
+    const hourly = byWord.windowedBy(tumbling('1h', { grace: 0 })).count({ name: 'hourly' });
     const warnings: string[] = [];
     const expectWhole = async (): Promise<void> => {
       const options = { stateDir: join(directory, 'state'), logger: loggerInto(warnings) };

@@ -146,7 +146,9 @@ export function isPrintedDouble({ text, value }: JsonNumber): boolean {
   const digits = significantDigits(text);
   if (digits === significantDigits(String(value))) return true;
   if (digits.length > PRECISION_MAX) return false;
-  return digits === significantDigits(value.toPrecision(digits.length));
+  if (digits === significantDigits(value.toPrecision(digits.length))) return true;
+  // C rounds a tie to the even digit, and `toPrecision` rounds it up.
+  return `${digits}5` === significantDigits(value.toPrecision(PRECISION_MAX));
 }
 
 export function significantDigits(text: string): string {

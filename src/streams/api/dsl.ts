@@ -64,7 +64,7 @@ export interface KStream<K, V, N extends Naming = 'required'> {
   filterNot(test: Fn<K, V, unknown>, options?: StepOptions): KStream<K, V, N>;
   /** Replaces each value. The key stays, so no repartition follows. */
   mapValues<R>(mapper: Fn<K, V, R>, options?: StepOptions): KStream<K, R, N>;
-  /** Replaces each value with any number of values. A string or a `Buffer` is split into characters or bytes, with a warning. */
+  /** Replaces each value with any number of values. A string or a `Buffer` in place of a list follows `onError`. */
   flatMapValues<R>(mapper: Fn<K, V, Iterable<R>>, options?: StepOptions): KStream<K, R, N>;
   /** Replaces each key. A later join or aggregation repartitions the stream. */
   selectKey<K2>(selector: Fn<K, V, K2>, options?: StepOptions): KStream<K2, V, N>;

@@ -11,7 +11,9 @@ import { isObject } from '../../base/json/is-object.ts';
 import { utf8Bytes, utf8Text } from '../core/byte-string.ts';
 import type { Codec, InternalCodec } from '../core/codec.ts';
 import { StreamsError, TopologyError } from '../core/errors.ts';
+import { atBounds, unlessGuarded } from '../core/long-decimals.ts';
 import { Options } from '../dsl/check-options.ts';
+import { guardingDecimals, keepingDecimals, type Parse } from './json-decimals.ts';
 import {
   findDates,
   findNonJson,
@@ -44,9 +46,19 @@ export type JsonOptions = {
    * `'bigint'`.
    */
   readonly largeIntegers?: 'bigint' | 'round';
+  /**
+   * What happens to a decimal that a `number` cannot hold, such as `1.000000000000000001`. With `'keep'`, its digits
+   * survive in a value that passes unchanged, and a record follows `onError` if a callback needs them. With `'round'`, it
+   * is the nearest `number`. Default: `'keep'`.
+   */
+  readonly longDecimals?: 'keep' | 'round';
 };
 
-type Parse = (source: string) => unknown;
+/** The parsers of input topics, and of stores and internal topics. */
+type Parsers = { readonly input: Parse; readonly stored: Parse };
+
+/** Begins JSON in a store or an internal topic whose long decimals are guarded. Without it, they are rounded. */
+const GUARDED = '\t';
 
 /**
  * Ends JSON in a store or an internal topic if `parseWithBigInts` returns the value as it was written. Any JSON parser
@@ -72,18 +84,25 @@ type DatedValue = { readonly value: unknown; readonly dates: readonly Path[] };
  * const users = topic('users', { key: text, value: json<User>() });
  */
 export function json<T = unknown>(schema?: StandardSchema<T>, options?: JsonOptions): Codec<T> {
-  const largeIntegers = new Options('json()', options, ['largeIntegers']).oneOf('largeIntegers', [
-    'bigint',
-    'round',
-  ]);
-  if (schema === undefined) return (largeIntegers === 'round' ? ROUNDING : EXACT) as Codec<T>;
+  const given = new Options('json()', options, ['largeIntegers', 'longDecimals']);
+  const integers = given.oneOf('largeIntegers', ['bigint', 'round']) ?? 'bigint';
+  const decimals = given.oneOf('longDecimals', ['keep', 'round']) ?? 'keep';
+  if (schema === undefined) return UNCHECKED[integers][decimals] as Codec<T>;
   if (typeof schema?.['~standard']?.validate !== 'function') {
     throw new TopologyError('json() expects a schema that implements Standard Schema');
   }
-  return validatingCodec(
-    schema,
-    largeIntegers === 'round' ? JSON.parse : parseWithBigInts,
-  ) as Codec<T>;
+  return validatingCodec(schema, parsersOf(integers, decimals)) as Codec<T>;
+}
+
+function parsersOf(integers: 'bigint' | 'round', decimals: 'keep' | 'round'): Parsers {
+  const parse = integers === 'round' ? JSON.parse : parseWithBigInts;
+  if (decimals === 'round') return { input: parse, stored: parse };
+  return { input: guardingDecimals(parse), stored: guardingIfMarked(parse) };
+}
+
+function guardingIfMarked(parse: Parse): Parse {
+  const guarding = guardingDecimals(parse);
+  return (source) => (source.startsWith(GUARDED) ? guarding : parse)(source);
 }
 
 function jsonCodec(write: (value: unknown) => string, parse: Parse): InternalCodec {
@@ -97,10 +116,11 @@ function jsonCodec(write: (value: unknown) => string, parse: Parse): InternalCod
   };
 }
 
-function uncheckedCodec(parse: Parse): InternalCodec {
+function uncheckedCodec({ input, stored }: Parsers): InternalCodec {
+  const writeStored = (value: unknown): string => defined(stringifyKeepingTypes(value), value);
   return {
-    ...jsonCodec(stringify, parse),
-    stored: jsonCodec((value) => defined(stringifyKeepingTypes(value), value), parse),
+    ...jsonCodec(writeOutput, input),
+    stored: jsonCodec(keepingDecimals(writeStored, GUARDED), stored),
   };
 }
 
@@ -108,7 +128,10 @@ function uncheckedCodec(parse: Parse): InternalCodec {
  * A schema describes input. Stores and internal topics hold its output, or aggregates of that, which it could refuse or
  * transform a second time.
  */
-function validatingCodec(schema: StandardSchema<unknown>, parse: Parse): InternalCodec {
+function validatingCodec(
+  schema: StandardSchema<unknown>,
+  { input, stored: parse }: Parsers,
+): InternalCodec {
   const readStored: Parse = (source) => {
     if (source.endsWith(COMPLETE)) return parse(source);
     if (source.endsWith(DATED)) {
@@ -121,10 +144,10 @@ function validatingCodec(schema: StandardSchema<unknown>, parse: Parse): Interna
       return parse(source);
     }
   };
-  const writeStored = (value: unknown): string => {
+  const writeStored = (value: unknown, hasGuards = false): string => {
     const source = defined(stringifyKeepingTypes(value), value);
     if (findNonJson(value) === null) return source + COMPLETE;
-    if (findNonJson(value, readStored(source)) === null) return source;
+    if (!hasGuards && findNonJson(value, readStored(source)) === null) return source;
     const dated = `{"value":${source},"dates":${JSON.stringify(findDates(value))}}${DATED}`;
     const nonJson = findNonJson(value, readStored(dated));
     if (nonJson === null) return dated;
@@ -132,13 +155,16 @@ function validatingCodec(schema: StandardSchema<unknown>, parse: Parse): Interna
       `JSON cannot store ${nonJson}, and the schema does not restore it: pass a codec to this step`,
     );
   };
-  const { decode } = jsonCodec(stringify, (source) => validate(schema, parse(source)));
-  return {
-    ...jsonCodec(stringify, readStored),
-    decode,
-    stored: jsonCodec(writeStored, readStored),
-  };
+  const check = (value: unknown): unknown => validate(schema, value);
+  const checkGuarded = (value: unknown): unknown => atBounds(value, check, () => check(value));
+  const { decode } = jsonCodec(writeOutput, (source) =>
+    unlessGuarded(input(source), check, checkGuarded),
+  );
+  const write = keepingDecimals(writeStored, GUARDED, (value) => writeStored(value, true));
+  return { ...jsonCodec(writeOutput, readStored), decode, stored: jsonCodec(write, readStored) };
 }
+
+const writeOutput = keepingDecimals(stringify);
 
 function stringify(value: unknown, replacer?: Replacer): string {
   return defined(stringifyExactly(value, replacer), value);
@@ -179,19 +205,31 @@ function sortProperties(_name: string, value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-const EXACT = uncheckedCodec(parseWithBigInts);
-const ROUNDING = uncheckedCodec(JSON.parse);
+/** Equal options give the same codec, so that merges and joins recognize it. */
+const UNCHECKED = {
+  bigint: {
+    keep: uncheckedCodec(parsersOf('bigint', 'keep')),
+    round: uncheckedCodec(parsersOf('bigint', 'round')),
+  },
+  round: {
+    keep: uncheckedCodec(parsersOf('round', 'keep')),
+    round: uncheckedCodec(parsersOf('round', 'round')),
+  },
+};
+
+const parseComplete = guardingIfMarked(parseWithBigInts);
+const parseIncomplete = guardingIfMarked(parsePreferringNumbers);
 
 /**
  * The default value codec. Stored state may hold a large number, such as a sum of nanoseconds, in the plain digits that
  * `JSON.stringify` writes. Such digits are therefore read as a `bigint` only in JSON that is marked as `COMPLETE`.
  */
 export const DEFAULT_VALUE_CODEC: InternalCodec = jsonCodec(
-  (value) => {
+  keepingDecimals((value) => {
     const source = defined(stringifyKeepingTypes(requireLossless(value)), value);
     return mayHaveLongInteger(source) && hasBigInt(value) ? source + COMPLETE : source;
-  },
-  (source) => (source.endsWith(COMPLETE) ? parseWithBigInts : parsePreferringNumbers)(source),
+  }, GUARDED),
+  (source) => (source.endsWith(COMPLETE) ? parseComplete : parseIncomplete)(source),
 );
 
 /** The default key codec: JSON with sorted properties, because keys are compared and partitioned by their bytes. */

@@ -129,7 +129,7 @@ export type StreamJoinOptions<K, Left, Right> = Omit<StoreOptions, 'cache'> & {
    * both directions; `{ before, after }` sets each direction separately.
    */
   readonly within: Duration | { readonly before: Duration; readonly after: Duration };
-  /** How long a window accepts out-of-order records after its end. Default: 0. */
+  /** How long a window accepts out-of-order records after its end. Required after a repartition. Default: 0. */
   readonly grace?: Duration;
   /** Overrides the application's `onLate` for records that are too old to be stored for later matches. */
   readonly onLate?: OnError;

@@ -35,6 +35,8 @@ export type RegistryCodecOptions = {
    * text. Both forms are accepted for encoding. Default: `'number'`.
    */
   readonly times?: 'number' | 'text';
+  /** For a JSON Schema, what happens to a decimal that a `number` cannot hold, as with `json()`. Default: `'keep'`. */
+  readonly longDecimals?: 'keep' | 'round';
 };
 
 /** A schema registry. Create one with `schemaRegistry()`. */

@@ -18,7 +18,7 @@ export type SessionWindows = Omit<TimeWindows, 'kind'> & { readonly kind: 'sessi
 
 /** The options of `hopping()`, `sliding()` and `session()`. */
 export type GraceOption = {
-  /** How long a window accepts out-of-order records after its end. Default: 0. */
+  /** How long a window accepts out-of-order records after its end. Required after a repartition. Default: 0. */
   readonly grace?: Duration;
 };
 
@@ -33,8 +33,10 @@ export type TumblingOptions = GraceOption & {
 /** The maximum number of hopping windows that one record may fall into. It bounds the processing time per record. */
 const WINDOWS_PER_RECORD_MAX = 100_000;
 
-function graceOf(step: string, options: GraceOption | undefined): number {
-  return new Options(step, options, ['grace']).duration('grace') ?? 0;
+/** Returns the fields of a `WindowSpec` for the option `grace`. */
+function graceOf(options: Options): { graceMs: number; hasGrace: boolean } {
+  const graceMs = options.duration('grace');
+  return { graceMs: graceMs ?? 0, hasGrace: graceMs !== undefined };
 }
 
 /**
@@ -54,7 +56,7 @@ export function tumbling(size: Duration, settings?: TumblingOptions): TimeWindow
     kind: 'time',
     sizeMs,
     advanceMs: sizeMs,
-    graceMs: options.duration('grace') ?? 0,
+    ...graceOf(options),
   };
   if (timeZone === undefined && offsetMs === 0) return windows;
   const alignment =
@@ -77,7 +79,12 @@ export function hopping(size: Duration, advance: Duration, options?: GraceOption
   const advanceMs = toMs('the advance of hopping()', advance, advanceMinMs);
   if (advanceMs > sizeMs)
     throw new TopologyError('the advance of hopping() is larger than its size');
-  return { kind: 'time', sizeMs, advanceMs, graceMs: graceOf('hopping()', options) };
+  return {
+    kind: 'time',
+    sizeMs,
+    advanceMs,
+    ...graceOf(new Options('hopping()', options, ['grace'])),
+  };
 }
 
 /**
@@ -89,7 +96,12 @@ export function hopping(size: Duration, advance: Duration, options?: GraceOption
  */
 export function sliding(size: Duration, options?: GraceOption): TimeWindows {
   const sizeMs = toMs('the size of sliding()', size);
-  return { kind: 'sliding', sizeMs, advanceMs: 1, graceMs: graceOf('sliding()', options) };
+  return {
+    kind: 'sliding',
+    sizeMs,
+    advanceMs: 1,
+    ...graceOf(new Options('sliding()', options, ['grace'])),
+  };
 }
 
 /**
@@ -101,5 +113,10 @@ export function sliding(size: Duration, options?: GraceOption): TimeWindows {
  */
 export function session(gap: Duration, options?: GraceOption): SessionWindows {
   const sizeMs = toMs('the gap of session()', gap, 1);
-  return { kind: 'session', sizeMs, advanceMs: 1, graceMs: graceOf('session()', options) };
+  return {
+    kind: 'session',
+    sizeMs,
+    advanceMs: 1,
+    ...graceOf(new Options('session()', options, ['grace'])),
+  };
 }

@@ -1,4 +1,5 @@
 /** The types of the records that a task reads, passes between its operators, and produces. */
+import { guardDecimals, mapDecimals, unlessGuarded } from './long-decimals.ts';
 
 /**
  * A record header.
@@ -113,18 +114,26 @@ export function copyHeaders(headers: readonly Header[]): readonly Header[] {
  * argument does not affect another use of the same value. Instances of other classes are shared.
  */
 export function copyValue(value: unknown): unknown {
+  return unlessGuarded(value, copyPlain, copyGuarded);
+}
+
+function copyGuarded(value: unknown): unknown {
+  return guardDecimals(mapDecimals(value, (decimal) => decimal, copyPlain));
+}
+
+function copyPlain(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value;
-  if (Array.isArray(value)) return value.map(copyValue);
+  if (Array.isArray(value)) return value.map(copyPlain);
   const prototype = Object.getPrototypeOf(value);
   // Detect a plain object by the length of its prototype chain, which also works across realms, as in Jest.
   if (prototype !== null && Object.getPrototypeOf(prototype) === null) {
     const copy: Record<string, unknown> = { ...value };
     for (const name in copy) {
-      if (typeof copy[name] === 'object') copy[name] = copyValue(copy[name]);
+      if (typeof copy[name] === 'object') copy[name] = copyPlain(copy[name]);
     }
     return copy;
   }
-  if (value instanceof Map) return new Map([...value].map(([key, it]) => [key, copyValue(it)]));
+  if (value instanceof Map) return new Map([...value].map(([key, it]) => [key, copyPlain(it)]));
   if (value instanceof Set) return new Set(value);
   return value instanceof Date ? new Date(value.getTime()) : value;
 }

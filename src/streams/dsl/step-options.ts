@@ -104,6 +104,7 @@ export function joinWindow(options: Options): {
   beforeMs: number;
   afterMs: number;
   graceMs: number;
+  hasGrace: boolean;
 } {
   const bounds = options.read('within', (what, value) => {
     if (typeof value !== 'object')
@@ -112,7 +113,12 @@ export function joinWindow(options: Options): {
     const side = (name: string): number => sides.required(name, sides.duration(name));
     return { beforeMs: side('before'), afterMs: side('after') };
   });
-  return { ...options.required('within', bounds), graceMs: options.duration('grace') ?? 0 };
+  const graceMs = options.duration('grace');
+  return {
+    ...options.required('within', bounds),
+    graceMs: graceMs ?? 0,
+    hasGrace: graceMs !== undefined,
+  };
 }
 
 export function requireWindows(windows: unknown): WindowSpec {

@@ -4,15 +4,19 @@
  * Codecs are synchronous, so the runtime calls `prepare` to load the schemas of a batch before the batch is processed or
  * restored. For data that it could not prepare, such as state on disk, the codec throws a `CodecNotReadyError`.
  */
+
 import { messageOf } from '../../base/error-message.ts';
+import { parseWithBigInts, stringifyExactly } from '../../base/json/exact-json.ts';
 import type { NaturalView } from '../../schema/core/data/view.ts';
 import type { RegisteredSchema, SchemaReference } from '../../schema/core/registered-schema.ts';
 import { findSchemaId, unframe } from '../../schema/core/schema-id.ts';
 import { MemoryRegistry } from '../../schema/memory-registry.ts';
 import { RegistryClient } from '../../schema/registry-client.ts';
 import { Serde } from '../../schema/serde.ts';
+import { keepingDecimals, withGuards } from '../api/json-decimals.ts';
 import type { InternalCodec } from '../core/codec.ts';
 import { CodecNotReadyError, StreamsError, TopologyError } from '../core/errors.ts';
+import { unlessGuarded } from '../core/long-decimals.ts';
 import { invalid, Options } from '../dsl/check-options.ts';
 import { OwnSchemaWatch } from './own-schema-watch.ts';
 
@@ -21,6 +25,8 @@ import { OwnSchemaWatch } from './own-schema-watch.ts';
  * their cache too, so that a synchronous `test.read()` can decode what any of them has written.
  */
 const mockByUrl: Map<string, Serde> = new Map();
+
+const writeDecimals = keepingDecimals(stringifyExactly);
 
 export function openSerde({
   url,
@@ -51,6 +57,7 @@ export async function openRegistryCodec(
     'version',
     'message',
     'times',
+    'longDecimals',
   ]);
   const [schema, version, message] = [
     options.read('schema', requireSchemaText),
@@ -60,6 +67,7 @@ export async function openRegistryCodec(
   const schemaType = options.oneOf('type', ['AVRO', 'PROTOBUF', 'JSON']);
   const references = options.read('references', requireReferences);
   const hasNumericTimes = options.oneOf('times', ['number', 'text']) !== 'text';
+  const keepsDecimals = options.oneOf('longDecimals', ['keep', 'round']) !== 'round';
   if (schema === undefined ? (schemaType ?? references) !== undefined : version !== undefined) {
     throw new TopologyError(
       'codec() takes either "schema" with its "type" and "references", or "version"',
@@ -76,7 +84,13 @@ export async function openRegistryCodec(
     const own = found.forMessage(message ?? null);
     const compiled = own.compile();
     if (compiled instanceof Error) throw compiled;
-    return registryCodec(serde, subject, own, { hasNumericTimes });
+    return registryCodec(
+      serde,
+      subject,
+      own,
+      { hasNumericTimes },
+      keepsDecimals && own.type === 'JSON',
+    );
   } catch (cause) {
     throw new StreamsError(`cannot load subject "${subject}": ${messageOf(cause)}`, { cause });
   }
@@ -104,7 +118,10 @@ function registryCodec(
   subject: string,
   own: RegisteredSchema,
   view: NaturalView,
+  guardsDecimals: boolean,
 ): InternalCodec {
+  const encodePlain = (value: unknown): Buffer => own.serializeValue(value, view);
+  const encodeGuarded = (value: unknown): Buffer => own.serialize(writeDecimals(value), view);
   const watch = new OwnSchemaWatch(serde, subject, own);
   const decode = (bytes: Buffer, header: Buffer | null): unknown => {
     watch.check('decode');
@@ -118,12 +135,13 @@ function registryCodec(
       );
     }
     if (typeof writer === 'string') throw new TypeError(`schema ${id} cannot be used: ${writer}`);
-    return own.deserializeValue(framed, writer, view);
+    const value = own.deserializeValue(framed, writer, view);
+    return guardsDecimals ? withGuards(value, framed.payload.toString(), parseWithBigInts) : value;
   };
   return {
     encode(value) {
       watch.check('encode');
-      return own.serializeValue(value, view);
+      return unlessGuarded(value, encodePlain, encodeGuarded);
     },
     decode: (bytes) => decode(bytes, null),
     decodeWithHeader: decode,

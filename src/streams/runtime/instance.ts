@@ -321,7 +321,6 @@ export class Instance {
     counters.latencyMs += task.latency.totalMs;
     task.latency.totalMs = 0;
     calls.startNew();
-    while (task.warnings.length > 0) this.warnings.add(task.warnings.shift()!);
     if (task.dropCounts.size === 0) return;
     for (const error of task.skipped.splice(0))
       this.warnings.add(`skipped a record: ${error.message}`);

@@ -3,7 +3,6 @@
  * order of Java's `TopologyTestDriver`.
  */
 
-import { withoutCommands } from '../../base/text/workflow-commands.ts';
 import { toBuffer } from '../../base/to-buffer.ts';
 import { wallMs } from '../../platform/real-time.ts';
 import type { StoreReader } from '../api/stores.ts';
@@ -281,7 +280,6 @@ export class Driver {
     const records = task.state.outbox.splice(0);
     for (const record of records) this.produce(record, task.partition);
     this.skipped.push(...task.skipped.splice(0));
-    for (const warning of task.warnings.splice(0)) process.emitWarning(withoutCommands(warning));
     calls.startNew();
     return records.length > 0;
   }

@@ -43,8 +43,6 @@ export interface TaskContext {
   /** Emits a record, or throws a `RefusedRecordError` if the broker would refuse it. */
   send(record: OutputRecord): void;
   drop(reason: DropReason): void;
-  /** Reports a likely mistake in the application, once for each task. */
-  warn(message: string): void;
   /**
    * Reports that a step ignores a record because of its time, and applies `onLate`.
    *

@@ -3,6 +3,7 @@ import { messageOf } from '../../../base/error-message.ts';
 import { toBuffer } from '../../../base/to-buffer.ts';
 import type { InternalCodec } from '../codec.ts';
 import { StreamsError } from '../errors.ts';
+import { atBounds, RoundingError } from '../long-decimals.ts';
 import { BY_KEY, newMessage, withValue } from '../message.ts';
 import type { Callback, Operator } from './operator.ts';
 
@@ -19,13 +20,25 @@ export function requireSync<Result>(result: Result, step: string): Result {
   );
 }
 
+/** Returns whether a predicate holds. It may compare a long decimal, unless the result depends on the last digits. */
+export function holds(predicate: Callback, value: unknown, key: unknown, step: string): boolean {
+  try {
+    return Boolean(requireSync(predicate(value, key), step));
+  } catch (error) {
+    if (!(error instanceof RoundingError)) throw error;
+    const judge = (bounded: unknown): boolean => Boolean(predicate(bounded, key));
+    const result = atBounds(value, judge, () => null);
+    if (result === null) throw error;
+    return result as boolean;
+  }
+}
+
 export const passThrough: Operator = (_task, { next }) => next;
 
 export function filter(predicate: Callback, keeps: boolean): Operator {
   return (_task, { next }, step) =>
     (message) => {
-      if (Boolean(requireSync(predicate(message.value, message.key), step)) === keeps)
-        next(message);
+      if (holds(predicate, message.value, message.key, step) === keeps) next(message);
     };
 }
 
@@ -36,13 +49,13 @@ export function mapValues(mapper: Callback): Operator {
 }
 
 export function flatMapValues(mapper: Callback<Iterable<unknown>>): Operator {
-  return (task, { next }, step) =>
+  return (_task, { next }, step) =>
     (message) => {
       const values = requireSync(mapper(message.value, message.key), step);
       if (typeof values === 'string' || Buffer.isBuffer(values)) {
-        task.warn(
-          `step ${step} splits a string or a Buffer into characters or bytes: ` +
-            'return [value] to keep it whole, or [...value] to split it without this warning',
+        throw new TypeError(
+          'the callback of flatMapValues() returned a string or a Buffer: ' +
+            'return [value] to keep it whole, or [...value] to split it',
         );
       }
       for (const value of values) next(withValue(message, value));
@@ -83,7 +96,7 @@ export function branch(predicates: readonly Callback[]): Operator {
   return (_task, { each }, step) =>
     (message) => {
       const { key, value } = message;
-      each[predicates.findIndex((matches) => requireSync(matches(value, key), step))]?.(message);
+      each[predicates.findIndex((matches) => holds(matches, value, key, step))]?.(message);
     };
 }
 

@@ -22,6 +22,8 @@ export type WindowSpec = {
   readonly sizeMs: number;
   readonly advanceMs: number;
   readonly graceMs: number;
+  /** False if the application has left `graceMs` at its default. */
+  readonly hasGrace?: boolean;
   readonly alignment?: WindowAlignment | undefined;
 };
 

@@ -35,7 +35,7 @@ import {
   type StreamPlan,
   valueCodecOf,
 } from './graph.ts';
-import { addInternalTopic, repartition } from './repartition.ts';
+import { addInternalTopic, repartition, requireOriginalOrder } from './repartition.ts';
 import { requireSameKeyEncoding } from './stream-join-steps.ts';
 import { storeOf, type TablePlan } from './table-steps.ts';
 
@@ -156,9 +156,19 @@ export function addAggregation(
   const input = grouped.needsRepartition
     ? repartition(grouped, grouped.name ?? storeName, { key: grouped.keyCodec ?? keyCodec })
     : grouped;
+  requireGrace(windowing, storeName, [input]);
   const node = addAggregator(input, name, aggregate, aggregation, options);
   const flow = { graph, node, keyCodec: aggregate.keyCodec, valueCodec, topics: input.topics };
   return toTable(flow, aggregate);
+}
+
+function requireGrace(
+  windowing: Windowing | null,
+  store: string,
+  inputs: readonly BasePlan[],
+): void {
+  if (windowing?.windows.hasGrace === false)
+    requireOriginalOrder(`the window of "${store}"`, inputs);
 }
 
 function addAggregator(
@@ -208,6 +218,7 @@ export function addCogroup(
       unnamedCount++ === 0 ? storeName : `${storeName}-${unnamedCount}`;
     return repartition(grouped, grouped.name ?? fallback(), { key: keyCodec });
   });
+  requireGrace(windowing, storeName, inputs);
   const topics = graph.copartition(...inputs.map((input) => input.topics));
   const stepName = stepNameOf(graph, options, 'aggregate');
   const parents = members.map(({ add }, at) => {

@@ -4,6 +4,7 @@ import { TopologyError } from '../errors.ts';
 import type { Operator } from '../operators/operator.ts';
 import { type Partitioner, passThrough, type SinkOptions, sink } from '../operators/stateless.ts';
 import {
+  type BasePlan,
   type Graph,
   keyCodecOf,
   type Node,
@@ -95,6 +96,23 @@ export function repartition(
     onError: options.onError,
   });
   return { ...result, node };
+}
+
+/**
+ * Throws if a step that has no explicit grace period gets records through a repartition topic. Each upstream task writes
+ * to that topic at its own pace, so the step would drop most of a backlog as late, although the input is in order.
+ */
+export function requireOriginalOrder(step: string, inputs: readonly BasePlan[]): void {
+  const upstream = new Set(inputs.map(({ node }) => node));
+  for (const node of upstream) for (const parent of node.parents) upstream.add(parent);
+  for (const [topic, { source }] of inputs[0]!.graph.repartitionByTopic) {
+    if (!upstream.has(source)) continue;
+    throw new TopologyError(
+      `${step} needs the option "grace", because the repartition topic "${topic}" reorders its records. ` +
+        'A backlog is reordered by up to its whole time span, so choose a grace as long as the longest backlog or ' +
+        'outage. With grace: 0, each record behind a closed window is dropped.',
+    );
+  }
 }
 
 /**

@@ -31,7 +31,7 @@ import {
   type StreamPlan,
   valueCodecOf,
 } from './graph.ts';
-import { repartition } from './repartition.ts';
+import { repartition, requireOriginalOrder } from './repartition.ts';
 import type { TablePlan } from './table-steps.ts';
 
 /**
@@ -82,6 +82,7 @@ function sampleHex(codec: InternalCodec, key: unknown): string | null {
 
 export type StreamJoinOptions = StateOptions &
   Pick<StreamJoin, 'beforeMs' | 'afterMs' | 'graceMs'> & {
+    readonly hasGrace: boolean;
     readonly otherValue: InternalCodec | undefined;
   };
 
@@ -107,6 +108,7 @@ export function addStreamJoin(
   };
   const left = prepare(stream, '-left', options.value);
   const right = prepare(other, '-right', options.otherValue);
+  if (!options.hasGrace) requireOriginalOrder('the join of two streams', [left, right]);
   const topics = graph.copartition(left.topics, right.topics);
 
   const leftWindowed = graph.nameOr(stepName, '-this-windowed', 'KSTREAM-WINDOWED-');

@@ -7,7 +7,7 @@
 import { TopologyError } from '../errors.ts';
 import { withValue } from '../message.ts';
 import type { Callback, Operator, TableView } from '../operators/operator.ts';
-import { requireSync } from '../operators/stateless.ts';
+import { holds, requireSync } from '../operators/stateless.ts';
 import { suppress, suppressedView } from '../operators/suppress.ts';
 import {
   type Materialization,
@@ -181,7 +181,7 @@ export function addTableFilter(
   options: StateOptions,
 ): TablePlan {
   const mapper: Callback = (value, key) =>
-    Boolean(requireSync(predicate(value, key), 'filter')) === keeps ? value : null;
+    holds(predicate, value, key, 'filter') === keeps ? value : null;
   return addRowMapping(parent, 'FILTER', mapper, options);
 }
 

@@ -68,8 +68,6 @@ export class Task implements TaskContext {
   readonly queueByTopic: Map<string, InputQueue> = new Map();
   /** The errors of records that were skipped or sent to a dead letter topic. The runtime removes and logs them. */
   readonly skipped: RecordError[] = [];
-  /** The warnings of steps. The host removes and logs them. */
-  readonly warnings: string[] = [];
   readonly dropCounts: Map<DropReason, number> = new Map();
   /** The late records by step. The runtime removes and logs them. */
   readonly lateByStep: Map<string, LateRecords> = new Map();
@@ -95,7 +93,6 @@ export class Task implements TaskContext {
   private readonly committedTimes: Map<string, number> = new Map();
   private readonly timeByName: Map<string, DurableTime> = new Map();
   private readonly sharedByOwner: Map<object, unknown> = new Map();
-  private readonly warned: Set<string> = new Set();
   private readonly commitHooks: (() => void)[] = [];
   /**
    * The wall-clock punctuations that are due by this time run before the next record. It does not advance while they
@@ -268,11 +265,6 @@ export class Task implements TaskContext {
 
   drop(reason: DropReason): void {
     this.dropCounts.set(reason, (this.dropCounts.get(reason) ?? 0) + 1);
-  }
-
-  warn(message: string): void {
-    if (!this.warned.has(message)) this.warnings.push(message);
-    this.warned.add(message);
   }
 
   dropLate(step: string, message: Message, timeMs: number, isLost = true): void {
