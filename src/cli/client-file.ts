@@ -4,7 +4,7 @@ import { nearestWord } from '../base/text/nearest-word.ts';
 import { unknownConfigText } from '../broker/core/config/config-effects.ts';
 import { readPropertiesFile } from '../platform/config/config-providers.ts';
 import { findConfigOrigin } from '../platform/config/config-sources.ts';
-import { readUserText } from '../platform/files/user-file.ts';
+import { readUserPem } from '../platform/files/user-file.ts';
 import { configDefinitions } from '../protocol/config/config-definitions.ts';
 import { PEM_PROPERTIES } from '../protocol/config/librdkafka-properties.ts';
 import { jaasConfigText } from '../protocol/sasl/jaas.ts';
@@ -112,6 +112,6 @@ function translatePemFiles(
     else if (ofJava !== undefined) ignore(name, `${ofJava} applies`);
     else if (!isRequired && !statSync(path, { throwIfNoEntry: false })?.isFile())
       ignore(name, `${path} is not a file`);
-    else properties.set(key, readUserText(path)).set(`${store}.type`, 'PEM').delete(name);
+    else properties.set(key, readUserPem(path)).set(`${store}.type`, 'PEM').delete(name);
   }
 }

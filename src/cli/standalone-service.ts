@@ -10,7 +10,7 @@ import { rootLogLevel } from '../containers/image/root-log-level.ts';
 import { openReadyPort, readyFile } from '../containers/image/runtime/ready-port.ts';
 import type { ServerCertificate } from '../http/fastify.ts';
 import { appliedVariablesText } from '../platform/config/environment.ts';
-import { readUserText } from '../platform/files/user-file.ts';
+import { readUserPem } from '../platform/files/user-file.ts';
 import { LazyPinoLogger, type LogLevel } from '../platform/process/pino-logger.ts';
 import { onStopSignal } from '../platform/process/stop-signals.ts';
 import { callersOf, type ServiceSite } from '../services/service-site.ts';
@@ -46,7 +46,7 @@ export function commandSite(args: ServiceArguments, server: ServerProperties): S
   return {
     ...server,
     host: server.host ?? (args.container ? '0.0.0.0' : '127.0.0.1'),
-    ca: args.tlsCa === undefined ? undefined : readUserText(args.tlsCa),
+    ca: args.tlsCa === undefined ? undefined : readUserPem(args.tlsCa),
     client,
     callers: callersOf(client),
     initTimeoutMs: args.container ? CONTAINER_INIT_TIMEOUT_MS : 0,
@@ -59,7 +59,7 @@ export function readCertificate({ certificate, key }: ServiceArguments): ServerC
   if (certificate === undefined || key === undefined) {
     throw new UserError('--certificate and --key must be specified together');
   }
-  return { cert: readUserText(certificate), key: readUserText(key) };
+  return { cert: readUserPem(certificate), key: readUserPem(key) };
 }
 
 /**

@@ -4,8 +4,9 @@ import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { messageOf } from '../base/error-message.ts';
 import { loadPackage } from '../base/load-package.ts';
+import { markedCharset } from '../base/text/decode-text.ts';
 import { UserError } from '../base/user-error.ts';
-import { readUserText } from '../platform/files/user-file.ts';
+import { readUserPem, readUserText } from '../platform/files/user-file.ts';
 import { runProcessSync } from '../platform/process/child-process.ts';
 
 /** npm's "flat options", which its libraries take. Only those that Odradek reads are listed. */
@@ -67,12 +68,12 @@ export async function loadNpmOptions(env: NodeJS.ProcessEnv, cwd: string): Promi
   }
 }
 
-/** Loads a file again if it is not in UTF-8, which npm assumes. Windows PowerShell writes UTF-16. */
+/** Loads a file again if it has a byte order mark, because npm assumes plain UTF-8. Windows PowerShell writes UTF-16. */
 function decodeFile(config: Config, layer: string, env: NodeJS.ProcessEnv): void {
   const { source, loadError, data } = config.data.get(layer)!;
   if (loadError || source === null || !existsSync(source)) return;
+  if (markedCharset(readFileSync(source)) === null) return;
   const text = readUserText(source);
-  if (text === readFileSync(source, 'utf8')) return;
   const ini = loadPackage('ini') as { parse(text: string): object };
   const expand = loadPackage('@npmcli/config/lib/env-replace') as (
     text: string,
@@ -87,7 +88,7 @@ function decodeFile(config: Config, layer: string, env: NodeJS.ProcessEnv): void
 function readCaFile(config: Config): object {
   const path = config.get('cafile');
   if (typeof path !== 'string' || ['null', 'false'].includes(basename(path))) return {};
-  return { ca: readUserText(path) };
+  return { ca: readUserPem(path) };
 }
 
 /** A proxy without a scheme is an HTTP proxy, as for curl. */

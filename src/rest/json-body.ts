@@ -14,14 +14,10 @@ export type Fields = ReadonlyMap<string, string>;
 
 /** Returns the trimmed text of a body. Throws if it is neither empty nor valid JSON. */
 export function parseBody(bytes: Buffer): string {
-  const text = decodeText(bytes).trim();
-  if (text !== '') checkJson(text);
-  return text;
-}
-
-export function checkJson(text: string): void {
   try {
-    JSON.parse(text);
+    const text = decodeText(bytes).trim();
+    if (text !== '') JSON.parse(text);
+    return text;
   } catch (error) {
     throw badRequest(`Error processing JSON: ${(error as Error).message}`);
   }

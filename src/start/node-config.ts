@@ -8,7 +8,7 @@ import { StorageError } from '../broker/storage/storage-format.ts';
 import {
   type ConfigSources,
   configErrorMessage,
-  findConfigOrigin,
+  configOriginFinder,
 } from '../platform/config/config-sources.ts';
 import { propertiesFromEnvironment, variableOf } from '../platform/config/environment.ts';
 import { DirectoryInUseError } from '../platform/files/directory-lock.ts';
@@ -31,8 +31,10 @@ export function readNodeConfig(
 
 /** Returns the warnings about a config that is valid, but probably not what the user meant. */
 export function startupWarnings(config: KafkaConfig, options: NodeOptions): string[] {
+  // The warning names the source of an unknown key, because an application may have its own `KAFKA_*` variables.
+  const originOf = configOriginFinder(options);
   return [
-    ...config.unknownKeys.map((key) => unknownConfigWarning(key, options)),
+    ...config.unknownKeys.map((key) => unknownConfigText(key, originOf(key))),
     ...configWarnings(config),
     ...suspiciousValueWarnings(config, options),
   ];
@@ -57,11 +59,6 @@ export function appliedVariables(
     ...applied.map(([key]) => variableOf(key, environment)!),
     ...(usesJaasFile ? ['KAFKA_OPTS'] : []),
   ];
-}
-
-/** Returns a warning that names the source of an unknown key: an application may have its own `KAFKA_*` variables. */
-export function unknownConfigWarning(key: string, options: NodeOptions): string {
-  return unknownConfigText(key, findConfigOrigin(key, options));
 }
 
 /**

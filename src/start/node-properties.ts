@@ -3,11 +3,10 @@
  * a properties file, the environment, and options.
  */
 
-import { parseProperties } from '../base/text/properties.ts';
 import { resolveProviders } from '../platform/config/config-providers.ts';
 import type { ConfigSources } from '../platform/config/config-sources.ts';
 import { propertiesFromEnvironment } from '../platform/config/environment.ts';
-import { readUserText } from '../platform/files/user-file.ts';
+import { readUserProperties } from '../platform/files/user-file.ts';
 import { ConfigError } from '../protocol/config/config-value.ts';
 import {
   DEFAULT_HOST,
@@ -168,8 +167,8 @@ export function overridesFrom(config: ConfigOptions): Map<string, string> {
 /** Returns the properties that the user has set, without any defaults. */
 export function userProperties(options: NodeOptions): Map<string, string> {
   const { configFile, environment = {}, overrides = [] } = options;
-  const inFile = configFile === undefined ? '' : readUserText(configFile);
-  const said = [parseProperties(inFile), propertiesFromEnvironment(environment), overrides];
+  const inFile = configFile === undefined ? [] : readUserProperties(configFile);
+  const said = [inFile, propertiesFromEnvironment(environment), overrides];
   const given = resolveProviders(new Map(said.flatMap((source) => [...source])), options);
   if (options.strict !== undefined) given.set(STRICT_CONFIG, String(options.strict));
   if (options.shortWaits !== undefined && !given.has(SHORT_WAITS_CONFIG))

@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { SnapshotPeriod } from '../base/data-age.ts';
-import { decodeText } from '../base/text/decode-text.ts';
+import { storedText } from '../base/text/decode-text.ts';
 import { MANIFEST_FILE, RECORD_FILE, type SnapshotFile } from '../broker/storage/saved-snapshot.ts';
 
 export type SavedFile = SnapshotFile & {
@@ -36,7 +36,7 @@ export function manifestFile({ files, ...age }: SnapshotManifest): SavedFile {
 /** Reads the manifest. Throws if it cannot be parsed. */
 export async function readManifest(directory: string): Promise<SnapshotManifest> {
   const path = join(directory, MANIFEST_FILE);
-  const text = decodeText(await readFile(path));
+  const text = storedText(await readFile(path));
   try {
     const contents = JSON.parse(text) as SnapshotManifest;
     return { ...contents, files: [...contents.files] };

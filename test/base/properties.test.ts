@@ -26,7 +26,6 @@ const cases: readonly (readonly [string, Record<string, string>])[] = [
   ['\n\n   \n', {}],
   ['# a comment does not continue \\\na=1', { a: '1' }],
   ['a=1\\\n# part of the value', { a: '1# part of the value' }],
-  ['\uFEFFa=1', { a: '1' }],
   ['=x', { '': 'x' }],
 ];
 

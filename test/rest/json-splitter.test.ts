@@ -8,7 +8,7 @@ function split(text: string, chunkBytes: number): unknown[] {
   const found: unknown[] = [];
   for (let at = 0; at < bytes.length; at += chunkBytes) {
     for (const json of splitter.push(bytes.subarray(at, at + chunkBytes))) {
-      found.push(JSON.parse(json));
+      found.push(JSON.parse(json.toString()));
     }
   }
   splitter.end();

@@ -8,8 +8,8 @@ import { KafkaConfig } from '../../src/broker/core/config/kafka-config.ts';
 import { startBroker } from '../../src/index.ts';
 import {
   readNodeConfig,
+  startupWarnings,
   suspiciousValueWarnings,
-  unknownConfigWarning,
 } from '../../src/start/node-config.ts';
 import { nodeProperties } from '../../src/start/node-properties.ts';
 import { freePort } from '../support/free-port.js';
@@ -51,7 +51,7 @@ describe('a properties file', () => {
   it('a properties file with an unknown key causes a warning that names the line', () => {
     const configFile = write('num.partitons=3');
     expect(read(configFile).unknownKeys).toEqual(['num.partitons']);
-    expect(unknownConfigWarning('num.partitons', { configFile })).toBe(
+    expect(startupWarnings(read(configFile), { configFile })).toContain(
       `unknown config num.partitons is ignored (from ${configFile}:2): did you mean num.partitions?`,
     );
   });

@@ -2,6 +2,7 @@
  * A JSON parser and printer that preserves member order and the digits of numbers, since the default of an Avro long
  * can exceed the precision of a JavaScript number. Like Avro, it allows comments.
  */
+import { withoutByteOrderMark } from '../text/decode-text.ts';
 
 export type Json = null | boolean | string | JsonNumber | Json[] | JsonObject;
 export type JsonObject = ReadonlyMap<string, Json>;
@@ -46,7 +47,7 @@ const STANDARD: Dialect = { space: WITH_LEADING_ZEROS.space, scalar: WITH_COMMEN
  * @throws JsonSyntaxError with the line and column of the error.
  */
 export function parseJson(text: string): Json {
-  const reader = new JsonReader(text.startsWith('\ufeff') ? text.slice(1) : text, WITH_COMMENTS);
+  const reader = new JsonReader(withoutByteOrderMark(text), WITH_COMMENTS);
   const value = reader.value(0);
   reader.end();
   return value;

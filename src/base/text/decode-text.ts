@@ -1,19 +1,108 @@
-/** The encodings of a file that is neither UTF-8 nor UTF-16. Windows calls the second one ANSI. */
-export type LegacyEncoding = 'latin1' | 'windows-1252';
+/**
+ * Turns bytes into text. A byte order mark decides the encoding, and is no part of the text. Without one, text is UTF-8
+ * unless the user names a charset. No encoding is guessed.
+ */
+import { UserError } from '../user-error.ts';
+
+export const BYTE_ORDER_MARK = '\ufeff';
+const CHUNK_BYTES = 64 * 1024;
+
+/** Bytes that are not valid in their charset. A caller adds the source's name, and a remedy if it has a better one. */
+export class InvalidTextError extends UserError {
+  /** Says where the bytes are, without a remedy. */
+  readonly problem: string;
+
+  constructor(lineNumber: number, charset: string) {
+    const problem = `line ${lineNumber} is not valid ${charset.toUpperCase()}`;
+    super(`${problem}: save the text as UTF-8`);
+    this.problem = problem;
+  }
+}
+
+/** Returns the charset that a leading byte order mark names, or null. Windows PowerShell's `>` writes UTF-16. */
+export function markedCharset(head: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' | null {
+  if (head[0] === 0xff && head[1] === 0xfe) return 'utf-16le';
+  if (head[0] === 0xfe && head[1] === 0xff) return 'utf-16be';
+  return head[0] === 0xef && head[1] === 0xbb && head[2] === 0xbf ? 'utf-8' : null;
+}
+
+/** Returns the standard name of a charset, or null if it is not supported. */
+export function standardCharset(name: string): string | null {
+  try {
+    return new TextDecoder(name).encoding;
+  } catch {
+    return null;
+  }
+}
+
+/** Decodes text that a user has written. Throws an `InvalidTextError`. */
+export function decodeText(bytes: Uint8Array): string {
+  const charset = markedCharset(bytes) ?? 'utf-8';
+  try {
+    return new TextDecoder(charset, { fatal: true }).decode(bytes);
+  } catch (error) {
+    const check = textChecker(charset);
+    for (let at = 0; at < bytes.length; at += CHUNK_BYTES)
+      check(bytes.subarray(at, at + CHUNK_BYTES));
+    check(null);
+    throw error;
+  }
+}
+
+/** Decodes the next chunk of a stream. Null ends the stream. */
+export type ChunkDecoder = (chunk: Uint8Array | null) => string;
+
+/** Returns a decoder that throws a `TypeError` at invalid bytes. */
+export function chunkDecoder(charset: string): ChunkDecoder {
+  const decoder = new TextDecoder(charset, { fatal: true });
+  return (chunk) => (chunk === null ? decoder.decode() : decoder.decode(chunk, { stream: true }));
+}
+
+/** Like `chunkDecoder`, but slower, because it throws an `InvalidTextError` that has the line. */
+export function textChecker(charset: string): ChunkDecoder {
+  // A decoder does not say where it failed. A second one, a chunk behind, repeats the failed chunk byte by byte.
+  const [decode, repeat] = [chunkDecoder(charset), chunkDecoder(charset)];
+  let lineNumber = 1;
+  let endsWithCr = false;
+  const count = (text: string): void => {
+    lineNumber += text.match(/\r\n?|\n/g)?.length ?? 0;
+    if (endsWithCr && text.startsWith('\n')) lineNumber--;
+    if (text !== '') endsWithCr = text.endsWith('\r');
+  };
+  return (chunk) => {
+    try {
+      const text = decode(chunk);
+      count(repeat(chunk));
+      return text;
+    } catch {
+      try {
+        for (const byte of chunk ?? []) count(repeat(Uint8Array.of(byte)));
+      } catch {
+        // `lineNumber` is now the line of the invalid byte.
+      }
+      throw new InvalidTextError(lineNumber, charset);
+    }
+  };
+}
+
+/** Returns a decoder for single lines, which keeps a leading mark. Invalid bytes throw a `TypeError`, or become U+FFFD. */
+export function lineDecoder(charset: string, fatal: boolean): (line: Uint8Array) => string {
+  const decoder = new TextDecoder(charset, { fatal, ignoreBOM: true });
+  if (charset === 'utf-8') return (line) => decoder.decode(line);
+  // Without `stream`, some Node releases decode Windows-1252 as Latin-1.
+  return (line) => decoder.decode(line, { stream: true }) + decoder.decode();
+}
 
 /**
- * Decodes a text file as UTF-8, as UTF-16 with a byte order mark (written by PowerShell's `>`), or else as `legacy`.
- * Its default is the encoding of java.util.Properties.
+ * Never fails: bytes that are not UTF-8 and have no UTF-16 mark are Latin-1. This is for formats whose content is ASCII,
+ * such as PEM and stored files, and for Java's properties.
  */
-export function decodeText(bytes: Buffer, legacy: LegacyEncoding = 'latin1'): string {
-  if (bytes[0] === 0xff && bytes[1] === 0xfe) return new TextDecoder('utf-16le').decode(bytes);
-  if (bytes[0] === 0xfe && bytes[1] === 0xff) return new TextDecoder('utf-16be').decode(bytes);
+export function decodeUtf8OrLatin1(bytes: Buffer): string {
+  const charset = markedCharset(bytes) ?? 'utf-8';
   try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(bytes);
+    return new TextDecoder(charset, { fatal: charset === 'utf-8' }).decode(bytes);
   } catch {
-    if (legacy === 'latin1') return bytes.toString('latin1');
-    // Without `stream`, some Node releases decode Windows-1252 as Latin-1.
-    return new TextDecoder(legacy).decode(bytes, { stream: true });
+    return bytes.toString('latin1');
   }
 }
 
@@ -22,5 +111,10 @@ export function decodeText(bytes: Buffer, legacy: LegacyEncoding = 'latin1'): st
  * editor or Kafka on Windows may have chosen otherwise, which is no damage. A missing file has the empty text.
  */
 export function storedText(bytes: Buffer | null): string {
-  return bytes === null ? '' : decodeText(bytes).replaceAll('\r\n', '\n');
+  return bytes === null ? '' : decodeUtf8OrLatin1(bytes).replaceAll('\r\n', '\n');
+}
+
+/** Removes the mark from text that was decoded elsewhere, such as the JSON in a record. */
+export function withoutByteOrderMark(text: string): string {
+  return text.charCodeAt(0) === 0xfeff ? text.slice(1) : text;
 }

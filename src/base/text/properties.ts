@@ -1,7 +1,16 @@
+import { decodeText, decodeUtf8OrLatin1, markedCharset } from './decode-text.ts';
+
+/**
+ * Decodes a properties file. Java reads Latin-1. Valid UTF-8 comes first here, so a path needs no Unicode escapes.
+ * Throws an `InvalidTextError` if the bytes contradict their byte order mark.
+ */
+export function decodeProperties(bytes: Buffer): string {
+  return markedCharset(bytes) === null ? decodeUtf8OrLatin1(bytes) : decodeText(bytes);
+}
+
 /**
  * Parses `server.properties` and `meta.properties` like java.util.Properties: comments, `=`, `:` or blanks as
- * separators, continuation lines and escapes. The last of duplicate keys wins. Unlike in Java, the text is UTF-8
- * instead of Latin-1, so a path needs no Unicode escapes.
+ * separators, continuation lines and escapes. The last of duplicate keys wins.
  */
 export function parseProperties(text: string): Map<string, string> {
   return new Map(listProperties(text).map(({ key, value }) => [key, value]));
@@ -41,24 +50,24 @@ type LogicalLine = { readonly line: string; readonly lineNumber: number };
 function logicalLines(text: string): LogicalLine[] {
   const lines: LogicalLine[] = [];
   let pending: LogicalLine | null = null;
-  const naturalLines = text.replace(/^\uFEFF/, '').split(/\r\n|\r|\n/);
+  const naturalLines = text.split(/\r\n|\r|\n/);
   for (const [at, natural] of naturalLines.entries()) {
     const line = natural.replace(/^[ \t\f]+/, '');
     if (pending === null && (line === '' || line.startsWith('#') || line.startsWith('!'))) continue;
     const lineNumber: number = pending?.lineNumber ?? at + 1;
-    const joined: string = (pending?.line ?? '') + line;
-    // A line continues on the next only if it ends with an odd number of backslashes. Each pair is an escaped
-    // backslash.
-    const isContinued = /\\*$/.exec(line)![0].length % 2 === 1;
-    if (isContinued) {
-      pending = { line: joined.slice(0, -1), lineNumber };
-      continue;
-    }
-    pending = null;
-    lines.push({ line: joined, lineNumber });
+    const before: string = pending?.line ?? '';
+    pending = isContinued(line) ? { line: before + line.slice(0, -1), lineNumber } : null;
+    if (pending === null) lines.push({ line: before + line, lineNumber });
   }
   if (pending !== null) lines.push(pending);
   return lines;
+}
+
+/** A line continues on the next if it ends with an odd number of backslashes. Each pair is an escaped backslash. */
+function isContinued(line: string): boolean {
+  let count = 0;
+  while (line[line.length - 1 - count] === '\\') count++;
+  return count % 2 === 1;
 }
 
 function findKeyEnd(line: string): number {

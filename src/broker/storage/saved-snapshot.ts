@@ -3,7 +3,7 @@
  * a broker treats a truncated log as the result of a crash, and an empty metadata log as a new cluster.
  */
 import { CLUSTER_METADATA_TOPIC_NAME } from '../../base/internal-topics.ts';
-import { decodeText } from '../../base/text/decode-text.ts';
+import { storedText } from '../../base/text/decode-text.ts';
 import type { Disk } from '../log/disk.ts';
 import { META_PROPERTIES_FILE } from './meta-properties.ts';
 
@@ -79,7 +79,7 @@ function listedFiles(disk: Disk, logDir: string): SnapshotFile[] {
   const path = `${logDir}/${MANIFEST_FILE}`;
   if (!disk.exists(path)) return [];
   try {
-    return [...JSON.parse(decodeText(disk.readFile(path)!)).files];
+    return [...JSON.parse(storedText(disk.readFile(path)!)).files];
   } catch {
     return [];
   }

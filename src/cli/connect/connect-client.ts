@@ -1,7 +1,7 @@
 /** A client for the REST API of any Kafka Connect worker. */
 import { UserError } from '../../base/user-error.ts';
 import { ServiceClient, type ServiceResponse } from '../../http/service-client.ts';
-import { readUserText } from '../../platform/files/user-file.ts';
+import { readUserPem } from '../../platform/files/user-file.ts';
 import { sleep } from '../../platform/timers.ts';
 import { brokerCaFile, findServiceUrl } from '../broker-services.ts';
 import type { ConnectionOptions } from '../client-options.ts';
@@ -42,7 +42,7 @@ export class ConnectClient {
         url: httpUrl(url),
         login: user === undefined ? undefined : parseUser(user, process.env),
         loginHint: 'specify --user',
-        ca: tlsCa === undefined ? undefined : readUserText(tlsCa),
+        ca: tlsCa === undefined ? undefined : readUserPem(tlsCa),
         timeoutMs: TIMEOUT_MS,
       },
     );

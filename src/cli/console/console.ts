@@ -2,7 +2,7 @@
 import { UserError } from '../../base/user-error.ts';
 import { parseBootstrapServers } from '../../client/client.ts';
 import { parseServiceUrl } from '../../http/service-client.ts';
-import { readUserText } from '../../platform/files/user-file.ts';
+import { readUserPem } from '../../platform/files/user-file.ts';
 import type { LogLevel } from '../../platform/process/pino-logger.ts';
 import { CONSOLE_CLIENT_ID } from '../../protocol/client-kind.ts';
 import { isLoopback } from '../../services/client-listener.ts';
@@ -44,7 +44,7 @@ export async function serveConsole(args: ConsoleArguments): Promise<void> {
   parseBootstrapServers(given.bootstrapServers);
   if (schemaRegistryUrl !== '') parseServiceUrl('schema registry', schemaRegistryUrl);
   if (connectUrl !== '') parseServiceUrl('Connect', connectUrl);
-  const ca = tlsCa === undefined ? undefined : readUserText(tlsCa);
+  const ca = tlsCa === undefined ? undefined : readUserPem(tlsCa);
   const options = {
     host,
     port,

@@ -6,7 +6,7 @@ import type { Admin } from '../../client/admin/admin.ts';
 import type { ResetPlan, ResetTarget } from '../../client/admin/offset-resets.ts';
 import type { Offsets } from '../../client/admin/offsets.ts';
 import { inputTopics } from '../../client/admin/streams-groups.ts';
-import { readUserText } from '../../platform/files/user-file.ts';
+import { DATA_FILE_BYTES_MAX, readUserText } from '../../platform/files/user-file.ts';
 import {
   type OutputOptions,
   printableText,
@@ -138,7 +138,7 @@ function targetOf(options: ResetOptions, groupIds: readonly string[], wallMs: nu
   }
   if (shiftBy !== undefined) targets.push({ kind: 'shift', count: shiftBy });
   if (fromFile !== undefined) {
-    const text = readUserText(fromFile);
+    const text = readUserText(fromFile, { bytesMax: DATA_FILE_BYTES_MAX });
     targets.push({ kind: 'file', byGroup: parseOffsetsFile(text, groupIds) });
   }
   if (targets.length !== 1) {

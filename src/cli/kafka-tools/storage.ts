@@ -4,7 +4,6 @@
  */
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseProperties } from '../../base/text/properties.ts';
 import { UserError } from '../../base/user-error.ts';
 import {
   ELIGIBLE_LEADER_REPLICAS_FEATURE,
@@ -24,7 +23,7 @@ import {
   releaseVersionNames,
 } from '../../broker/core/metadata/release-versions.ts';
 import { META_PROPERTIES_FILE } from '../../broker/storage/meta-properties.ts';
-import { readUserText } from '../../platform/files/user-file.ts';
+import { readUserProperties } from '../../platform/files/user-file.ts';
 import { readNodeConfig } from '../../start/node-config.ts';
 import { printLine } from '../output.ts';
 import { type KafkaTool, subcommandOf } from './kafka-tool.ts';
@@ -84,7 +83,7 @@ function printInfo(configFile: string): number {
       problems.push(`${directory} ${why}`);
     } else if (!existsSync(file)) problems.push(`${directory} is not formatted.`);
     else {
-      const properties = parseProperties(readUserText(file));
+      const properties = readUserProperties(file);
       first ??= properties;
       if (first.get('cluster.id') !== properties.get('cluster.id')) {
         problems.push('Mismatched cluster IDs between storage directories.');

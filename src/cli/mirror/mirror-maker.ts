@@ -1,11 +1,10 @@
 /** `odradek mirror FILE`: runs a Connect worker for each flow of a MirrorMaker 2 properties file. */
 import { existsSync } from 'node:fs';
-import { parseProperties } from '../../base/text/properties.ts';
 import { UserError } from '../../base/user-error.ts';
 import { type ConnectServer, startConnectServer } from '../../connect/start/connect-server.ts';
 import { findUnknownSettings, readFlows } from '../../mirror/mirror-flows.ts';
 import type { Environment } from '../../platform/config/config-sources.ts';
-import { readUserText } from '../../platform/files/user-file.ts';
+import { readUserProperties } from '../../platform/files/user-file.ts';
 import { NonBlockingOutput } from '../../platform/process/non-blocking-output.ts';
 import type { LogLevel } from '../../platform/process/pino-logger.ts';
 import { readWorkerArguments } from '../connect/worker-arguments.ts';
@@ -33,8 +32,7 @@ export async function runMirrorMaker(
       `the file ${path} does not exist: to copy a topic, name its cluster with odradek mirror ${path} --from HOST:PORT`,
     );
   }
-  const text = readUserText(path);
-  const file = new Map([...parseProperties(text)].map(([name, value]) => [name, value.trim()]));
+  const file = new Map([...readUserProperties(path)].map(([name, value]) => [name, value.trim()]));
   // A worker's own variables would apply to every flow, and make them share their topics.
   const variables = Object.fromEntries(
     Object.entries(environment).filter(([name]) => !name.startsWith('CONNECT_')),

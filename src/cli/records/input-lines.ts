@@ -2,16 +2,12 @@
  * Splits standard input into lines of bytes. A byte-order mark is removed, and UTF-16 input (which `>` writes in
  * Windows PowerShell 5) is converted to UTF-8. All other bytes pass through unchanged.
  */
-import { TextDecoder } from 'node:util';
+import { type ChunkDecoder, chunkDecoder, markedCharset } from '../../base/text/decode-text.ts';
 import { UserError } from '../../base/user-error.ts';
 
 const LINE_FEED = 10;
 const CARRIAGE_RETURN = 13;
-const UTF8_MARK: Buffer = Buffer.from([0xef, 0xbb, 0xbf]);
-const UTF16_MARKS: readonly (readonly [string, Buffer])[] = [
-  ['utf-16le', Buffer.from([0xff, 0xfe])],
-  ['utf-16be', Buffer.from([0xfe, 0xff])],
-];
+const UTF8_MARK_BYTES = 3;
 /**
  * The maximum size of an input line, which bounds memory. A line holds one record, and brokers accept 1 MiB by default.
  */
@@ -26,7 +22,8 @@ export class LineSplitter {
   private pieces: Buffer[];
   private piecesBytes: number;
   private hasBegun: boolean;
-  private decoder: TextDecoder | null;
+  private charset = '';
+  private decoder: ChunkDecoder | null;
   private lineCount: number;
 
   constructor(lineBytesMax: number = LINE_BYTES_MAX) {
@@ -44,7 +41,7 @@ export class LineSplitter {
     const start = this.pieces.length === 0 ? chunk : Buffer.concat([...this.pieces, chunk]);
     this.pieces = [start];
     // Wait for enough bytes to detect a byte-order mark, which may be split across chunks.
-    return start.length < UTF8_MARK.length ? [] : this.begin();
+    return start.length < UTF8_MARK_BYTES ? [] : this.begin();
   }
 
   /** Ends the input, and returns the remaining lines, including a last line that has no terminator. */
@@ -59,11 +56,11 @@ export class LineSplitter {
     const start = Buffer.concat(this.pieces);
     this.pieces = [];
     this.hasBegun = true;
-    const isMarked = (mark: Buffer): boolean => start.subarray(0, mark.length).equals(mark);
-    if (isMarked(UTF8_MARK)) return this.split(start.subarray(UTF8_MARK.length));
-    const utf16 = UTF16_MARKS.find(([, mark]) => isMarked(mark));
-    if (utf16 === undefined) return this.split(start);
-    this.decoder = new TextDecoder(utf16[0], { fatal: true });
+    const charset = markedCharset(start);
+    if (charset === 'utf-8') return this.split(start.subarray(UTF8_MARK_BYTES));
+    if (charset === null) return this.split(start);
+    this.charset = charset.toUpperCase();
+    this.decoder = chunkDecoder(charset);
     return this.split(this.decode(start));
   }
 
@@ -71,12 +68,10 @@ export class LineSplitter {
   private decode(chunk: Buffer | null): Buffer {
     if (this.decoder === null) return chunk!;
     try {
-      const text =
-        chunk === null ? this.decoder.decode() : this.decoder.decode(chunk, { stream: true });
-      return Buffer.from(text);
+      return Buffer.from(this.decoder(chunk));
     } catch {
       throw new InputError(
-        `the input has a ${this.decoder.encoding.toUpperCase()} byte-order mark but is invalid after line ` +
+        `the input has a ${this.charset} byte-order mark but is invalid after line ` +
           `${this.lineCount}: use --file for binary data`,
       );
     }

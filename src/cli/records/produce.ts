@@ -9,7 +9,7 @@ import { Producer } from '../../client/producer/producer.ts';
 import type { ProducerOptions, ProducerRecord } from '../../client/producer/producer-types.ts';
 import { findExpiry } from '../../client/record-expiry.ts';
 import type { CsvOptions } from '../../csv/csv-table.ts';
-import { readUserFile, readUserText } from '../../platform/files/user-file.ts';
+import { DATA_FILE_BYTES_MAX, readUserFile, readUserText } from '../../platform/files/user-file.ts';
 import { nowMs } from '../../platform/real-time.ts';
 import { waitAtMost } from '../../platform/timers.ts';
 import { CompressionType, findCompressionType } from '../../protocol/compression/compression.ts';
@@ -279,7 +279,10 @@ function checkOptions(topic: string, values: readonly string[], options: Produce
 
 /** Reads the value of `--file`. With `--schema` the file is JSON text and is converted to UTF-8. */
 function readValue(path: string, { schema }: ProduceOptions): Buffer {
-  return schema === true ? Buffer.from(readUserText(path)) : readUserFile(path);
+  const bytesMax = DATA_FILE_BYTES_MAX;
+  return schema === true
+    ? Buffer.from(readUserText(path, { bytesMax }))
+    : readUserFile(path, bytesMax);
 }
 
 async function loadEncoder(

@@ -1,6 +1,6 @@
 /** Creates the schema registry client for a command. */
 
-import { readUserText } from '../../platform/files/user-file.ts';
+import { readUserPem } from '../../platform/files/user-file.ts';
 import { RegistryClient } from '../../schema/registry-client.ts';
 import { brokerCaFile, findServiceUrl, type Lookup } from '../broker-services.ts';
 import type { ConnectionOptions } from '../client-options.ts';
@@ -32,6 +32,6 @@ export function registryOf(
     login: user === undefined ? undefined : parseUser(user, process.env),
     timeoutMs,
     loginHint: 'specify --user',
-    ca: tlsCa === undefined ? undefined : readUserText(tlsCa),
+    ca: tlsCa === undefined ? undefined : readUserPem(tlsCa),
   });
 }

@@ -6,7 +6,7 @@ import { type KeyObject, randomUUID, sign } from 'node:crypto';
 import { messageOf } from '../../base/error-message.ts';
 import { parseWithBigInts } from '../../base/json/exact-json.ts';
 import { isObject } from '../../base/json/is-object.ts';
-import { readUserText } from '../../platform/files/user-file.ts';
+import { readUserPem, readUserText } from '../../platform/files/user-file.ts';
 import { wallMs } from '../../platform/real-time.ts';
 import { privateKeyOf } from '../../platform/tls/pem.ts';
 import { KafkaError, propertyError } from '../kafka-error.ts';
@@ -43,7 +43,12 @@ export function readAssertion(settings: LoginSettings): () => string {
     (it) => settings.optional(`${PREFIX}claim.${it}`) ?? undefined,
   );
   return () => {
-    const key = fromFile(PRIVATE_KEY, keyFile, (text) => signingKeyOf(text, passphrase, alg));
+    const key = fromFile(
+      PRIVATE_KEY,
+      keyFile,
+      (text) => signingKeyOf(text, passphrase, alg),
+      readUserPem,
+    );
     const template = templateFile === null ? {} : fromFile(TEMPLATE_KEY, templateFile, templateOf);
     const iat = Math.floor(wallMs() / 1000);
     const times = { iat, exp: iat + expSeconds!, nbf: iat - nbfSeconds! };
@@ -61,9 +66,10 @@ export function fromFile<Result>(
   key: string,
   path: string,
   parse: (text: string) => Result,
+  read: (path: string) => string = readUserText,
 ): Result {
   try {
-    return parse(readUserText(path));
+    return parse(read(path));
   } catch (error) {
     throw propertyError(key, messageOf(error));
   }

@@ -11,7 +11,7 @@ export type JsonMembers = ReadonlyMap<string, string>;
 
 /** Returns the members of the request's body, which must be a JSON object. */
 export function bodyOf({ body, headers }: Request, allowedNames?: readonly string[]): JsonMembers {
-  const text = Buffer.isBuffer(body) ? decodeText(body).trim() : '';
+  const text = Buffer.isBuffer(body) ? decodeBody(body).trim() : '';
   if (text === '') throw new ApiError(400, 'The request needs a JSON object as its body');
   // A web page can send other types to any origin without a CORS preflight.
   if (!/^application\/json\s*(;|$)/i.test(headers['content-type'] ?? '')) {
@@ -23,6 +23,14 @@ export function bodyOf({ body, headers }: Request, allowedNames?: readonly strin
     throw new ApiError(400, `The request body is not valid JSON: ${(error as Error).message}`);
   }
   return membersOf(text, 'The request body', allowedNames);
+}
+
+function decodeBody(body: Buffer): string {
+  try {
+    return decodeText(body);
+  } catch (error) {
+    throw new ApiError(400, `The request body is not valid JSON: ${(error as Error).message}`);
+  }
 }
 
 export function membersOf(

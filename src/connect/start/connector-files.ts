@@ -1,6 +1,8 @@
 /** Reads connector configs from files: Java properties, the REST API's `{"name","config"}`, or a flat JSON object. */
+
 import { jsonMembers } from '../../base/json/json-members.ts';
-import { parseProperties } from '../../base/text/properties.ts';
+import { decodeText } from '../../base/text/decode-text.ts';
+import { decodeProperties, parseProperties } from '../../base/text/properties.ts';
 import { UserError } from '../../base/user-error.ts';
 import { readUserText } from '../../platform/files/user-file.ts';
 import type { Properties } from '../worker/settings/worker-settings.ts';
@@ -10,7 +12,19 @@ export type ConnectorSource = { readonly origin: string; readonly config: Proper
 
 /** Reads the files. A JSON file may also hold an array of connectors. Throws a `UserError` that names the file. */
 export function readConnectorFiles(paths: readonly string[]): ConnectorSource[] {
-  return checkNames(paths.flatMap((path) => parseConnectors(readUserText(path), path)));
+  return checkNames(paths.flatMap(readConnectorFile));
+}
+
+export function readConnectorFile(path: string): ConnectorSource[] {
+  const decode = (bytes: Buffer): string => {
+    const text = decodeProperties(bytes);
+    return isJson(text, path) ? decodeText(bytes) : text;
+  };
+  return parseConnectors(readUserText(path, { decode }), path);
+}
+
+function isJson(text: string, origin: string): boolean {
+  return /^\s*[{[]/.test(text) || /\.json$/i.test(origin);
 }
 
 /** Throws unless every connector has a class and a name of its own. */
@@ -34,8 +48,7 @@ export function checkNames(connectors: readonly ConnectorSource[]): ConnectorSou
 }
 
 export function parseConnectors(text: string, origin: string): ConnectorSource[] {
-  if (!/^\s*[{[]/.test(text) && !/\.json$/i.test(origin))
-    return [withTrimmedName(parseProperties(text), origin)];
+  if (!isJson(text, origin)) return [withTrimmedName(parseProperties(text), origin)];
   let parsed: unknown;
   try {
     parsed = JSON.parse(text);

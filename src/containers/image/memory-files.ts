@@ -2,7 +2,7 @@
 import { basename, dirname, join, resolve } from 'node:path/posix';
 import type * as Tar from 'tar';
 import { loadPackage } from '../../base/load-package.ts';
-import { decodeText } from '../../base/text/decode-text.ts';
+import { decodeUtf8OrLatin1 } from '../../base/text/decode-text.ts';
 import { UserError } from '../../base/user-error.ts';
 import { RefusalError } from '../../interpreter/errors.ts';
 import { FILES_BYTES_MAX } from '../../interpreter/limits.ts';
@@ -88,7 +88,7 @@ export class MemoryFiles implements ContainerFiles {
   }
 
   readText(path: string): string {
-    return decodeText(this.read(path));
+    return decodeUtf8OrLatin1(this.read(path));
   }
 
   write(path: string, content: Buffer): void {

@@ -1,6 +1,8 @@
 /** Reads the command line of `kcat` and the files that it names. A child process then produces, consumes or lists. */
+
 import { parseArgs } from 'node:util';
-import { decodeText } from '../../base/text/decode-text.ts';
+import { decodeUtf8OrLatin1 } from '../../base/text/decode-text.ts';
+import { decodeProperties } from '../../base/text/properties.ts';
 import { UserError } from '../../base/user-error.ts';
 import { readFile, unsupported } from '../../interpreter/process.ts';
 import { hostAndPortText } from '../../protocol/config/endpoints.ts';
@@ -115,7 +117,7 @@ function configLines(named: string | undefined, process: Process): string[] {
   const { environment } = process;
   const path =
     named ?? environment.get('KCAT_CONFIG') ?? environment.get('KAFKACAT_CONFIG') ?? '/dev/null';
-  return decodeText(readFile(path, process))
+  return decodeProperties(readFile(path, process))
     .split('\n')
     .map((it) => it.trim())
     .filter((it) => /^[^#]/.test(it));
@@ -128,7 +130,7 @@ function translate(assignments: readonly string[], process: Process): KcatCall['
     const [key = '', value = ''] = text.split(/=(.*)/s);
     const ofPem = PEM_PROPERTIES.get(key);
     if (ofPem !== undefined) {
-      properties[ofPem] = decodeText(readFile(value, process));
+      properties[ofPem] = decodeUtf8OrLatin1(readFile(value, process));
       properties[ofPem.replace(/store\..*/, 'store.type')] = 'PEM';
     } else if (/^(?:bootstrap\.servers|metadata\.broker\.list)$/.test(key))
       properties['bootstrap.servers'] = parseServers(value)

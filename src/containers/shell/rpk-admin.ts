@@ -1,14 +1,15 @@
 /** The commands of `rpk` that do not use the Kafka protocol: `registry schema create` and `cluster config set`. */
+
 import { extname } from 'node:path/posix';
 import { parseArgs } from 'node:util';
-import { decodeText } from '../../base/text/decode-text.ts';
 import { RefusalError } from '../../interpreter/errors.ts';
-import { readFile, unsupported } from '../../interpreter/process.ts';
+import { unsupported } from '../../interpreter/process.ts';
 import { clusterProperties } from '../../protocol/config/redpanda-properties.ts';
 import { ClusterPropertyError } from '../errors.ts';
 import { findPropertyRefusal, parseAssignment } from './cluster-property.ts';
 import { curl } from './http-clients.ts';
 import { findEndpoint, type Process } from './process.ts';
+import { readTextFile } from './text-file.ts';
 
 const TYPES: Readonly<Record<string, string>> = {
   '.avsc': 'avro',
@@ -53,7 +54,7 @@ export function runRpkAdmin(args: readonly string[], process: Process): Promise<
   const schemaType = (values.type?.[0] ?? TYPES[extname(path)])?.toUpperCase();
   if (operands.length !== 1 || schemaType === undefined)
     throw unsupported('rpk registry schema create without a subject or a type');
-  const body = JSON.stringify({ schemaType, schema: decodeText(readFile(path, process)) });
+  const body = JSON.stringify({ schemaType, schema: readTextFile(path, process) });
   const [registry] = (setting('registry.hosts') ?? `${brokerHost}:8081`).split(',');
   return curl(
     [

@@ -3,12 +3,12 @@
  * and no text reaches a shell of the host. Syntax or a program that is not imitated ends the whole script, so that no step
  * is skipped silently. This file finds a command's program.
  */
+
 import { basename, resolve } from 'node:path/posix';
-import { storedText } from '../../base/text/decode-text.ts';
 import type { Programs } from '../../interpreter/language/commands.ts';
 import { interpreterOf, runShell } from '../../interpreter/language/run-shell.ts';
 import { pace } from '../../interpreter/limits.ts';
-import { readFile, reportingErrors, unsupported } from '../../interpreter/process.ts';
+import { reportingErrors, unsupported } from '../../interpreter/process.ts';
 import { FILTERS } from '../../interpreter/text/filters.ts';
 import { UTILITIES } from '../../interpreter/utilities.ts';
 import { WRAPPERS } from '../../interpreter/wrappers.ts';
@@ -19,6 +19,7 @@ import { findImageProgram } from './image-programs.ts';
 import { IMAGE_SCRIPTS } from './image-scripts.ts';
 import { NETWORK_PROGRAMS } from './network.ts';
 import type { Process, Program } from './process.ts';
+import { readTextFile } from './text-file.ts';
 
 const EXIT_CODE_NOT_EXECUTABLE = 126;
 const SHELL = /^(?:ba|d?a)?sh$/;
@@ -83,6 +84,6 @@ function findProgram(name: string, process: Process): Program | undefined {
 
 function findScript(name: string, process: Process): string | null {
   const path = resolve(process.directory, name);
-  if (process.machine.files.has(path)) return storedText(readFile(path, process));
+  if (process.machine.files.has(path)) return readTextFile(path, process).replaceAll('\r\n', '\n');
   return IMAGE_SCRIPTS.get(path) ?? findApacheScript(path, process);
 }

@@ -8,8 +8,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
-import { decodeText } from '../../base/text/decode-text.ts';
-import { parseProperties, propertiesText } from '../../base/text/properties.ts';
+import { decodeProperties, parseProperties, propertiesText } from '../../base/text/properties.ts';
 import { UserError } from '../../base/user-error.ts';
 import { RefusalError } from '../../interpreter/errors.ts';
 import { type Output, readFile, unsupported } from '../../interpreter/process.ts';
@@ -54,7 +53,7 @@ export async function runKafkaTool(name: string, args: Words, process: Process):
     const content = namesFile(option) ? readFile(value, process) : null;
     if (option.startsWith('add-config'))
       refuseOutsideConfig(
-        content === null ? value : propertiesText(parseProperties(decodeText(content))),
+        content === null ? value : propertiesText(parseProperties(decodeProperties(content))),
       );
     if (content !== null)
       return `--${option}=${addFile(option.endsWith('config') ? ownProperties(content, process) : content)}`;
@@ -224,7 +223,7 @@ function ownProperty(assignment: string, { machine }: Process): string {
 }
 
 function ownProperties(content: Buffer, { machine, environment }: Process): Buffer {
-  const properties = parseProperties(decodeText(content));
+  const properties = parseProperties(decodeProperties(content));
   // The tool would look for that file on the host.
   const key = [...properties.keys()].find((it) => SCHEMA_FILE.test(`${it}=`));
   if (key !== undefined) throw unsupported(`${key} in a properties file`);

@@ -7,8 +7,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { text as readText } from 'node:stream/consumers';
 import { messageOf } from '../../base/error-message.ts';
-import { parseProperties } from '../../base/text/properties.ts';
-import { readUserText } from '../../platform/files/user-file.ts';
+import { readUserProperties } from '../../platform/files/user-file.ts';
 import { isLoopback } from '../../services/client-listener.ts';
 import { splitReference } from '../image/images.ts';
 import { DockerError } from './docker-error.ts';
@@ -140,7 +139,7 @@ export function daemonUrls(env: NodeJS.ProcessEnv, home: string): string[] {
     join(home, '.docker/desktop/docker.sock'),
   ];
   return [
-    existsSync(properties) && parseProperties(readUserText(properties)).get('docker.host')?.trim(),
+    existsSync(properties) && readUserProperties(properties).get('docker.host')?.trim(),
     contextUrl(env['DOCKER_CONFIG'] || join(home, '.docker'), env['DOCKER_CONTEXT']),
     ...sockets.map((path) => `unix://${path}`),
   ].flatMap((url) => url || []);

@@ -2,7 +2,9 @@
  * The part of jq 1.6 with which scripts wrap a schema into a request and read a response. A WebAssembly build of jq would
  * add a megabyte to every installation, and could not be interrupted.
  */
+
 import { isUtf8 } from 'node:buffer';
+import { withoutByteOrderMark } from '../../base/text/decode-text.ts';
 import { unsupported } from '../process.ts';
 import { compileFilter, FilterError } from './jq-filter.ts';
 import {
@@ -109,7 +111,7 @@ function* readInputs({ has, operands }: Options, call: Call, emit: Emit): Work<v
     return;
   }
   try {
-    yield* readDocuments(text.replace(/^\ufeff/, ''), emit);
+    yield* readDocuments(withoutByteOrderMark(text), emit);
   } catch (error) {
     if (!(error instanceof InvalidJsonError)) throw error;
     throw new ExitError(`parse error: ${error.message}`, EXIT_CODES.invalidInput);

@@ -2,14 +2,16 @@
  * Resolves `${provider:path:key}` in configs (KIP-297, ConfigTransformer), for the providers that ship with Apache
  * Kafka. Unlike in Kafka, an unresolved variable is an error instead of being used literally as a path or a password.
  */
+
 import { existsSync } from 'node:fs';
 import { basename, isAbsolute, join, normalize } from 'node:path';
+import { decodeText } from '../../base/text/decode-text.ts';
 import { JavaRegex, JavaRegexError } from '../../base/text/java-regex/java-regex.ts';
-import { parseProperties } from '../../base/text/properties.ts';
+import { decodeProperties, parseProperties } from '../../base/text/properties.ts';
 import { UserError } from '../../base/user-error.ts';
 import { findBrokerDefinition } from '../../protocol/config/config-definitions.ts';
 import { isWithin } from '../files/path-containment.ts';
-import { readUserText } from '../files/user-file.ts';
+import { readUserProperties, readUserText } from '../files/user-file.ts';
 import { type ConfigSources, configErrorMessage, type Environment } from './config-sources.ts';
 
 /** Looks up a value. Returns undefined if the key does not exist or may not be read. */
@@ -28,7 +30,7 @@ type ProviderClass = {
 const PACKAGE = 'org.apache.kafka.common.config.provider.';
 /** Apache Kafka ends the path at its first colon. On Windows, that would leave only the drive letter of an absolute path. */
 const DRIVE = process.platform === 'win32' ? String.raw`(?:[A-Za-z]:[\\/])?` : '';
-const VARIABLE = new RegExp(String.raw`\$\{([^}]*?):(?:(${DRIVE}[^}]*?):)?([^}]*?)\}`, 'g');
+const VARIABLE = new RegExp(String.raw`\$\{([^}:]*):(?:(${DRIVE}[^}:]*):)?([^}]*)\}`, 'g');
 
 const PROVIDER_CLASSES: { readonly [className: string]: ProviderClass } = {
   [`${PACKAGE}EnvVarConfigProvider`]: {
@@ -41,14 +43,14 @@ const PROVIDER_CLASSES: { readonly [className: string]: ProviderClass } = {
   [`${PACKAGE}FileConfigProvider`]: {
     parameter: 'allowed.paths',
     configure: (paths, _environment, guard) => {
-      const read = fileReader(paths, guard);
+      const read = fileReader(paths, guard, decodeProperties);
       return (path, key) => parseProperties(read(path) ?? '').get(key);
     },
   },
   [`${PACKAGE}DirectoryConfigProvider`]: {
     parameter: 'allowed.paths',
     configure: (paths, _environment, guard) => {
-      const read = fileReader(paths, guard);
+      const read = fileReader(paths, guard, decodeText);
       return (path, key) => (key === basename(key) ? read(join(path, key)) : undefined);
     },
   },
@@ -63,6 +65,7 @@ function variableMatcher(pattern: string): (name: string) => boolean {
 function fileReader(
   paths: string | undefined,
   guard: FileGuard,
+  decode: (bytes: Buffer) => string,
 ): (path: string) => string | undefined {
   const allowed = paths ? paths.split(',').map((path) => path.trim()) : [];
   for (const path of allowed) {
@@ -75,13 +78,13 @@ function fileReader(
     const isListed = isAbsolute(path) && allowed.some((directory) => isWithin(directory, path));
     if (allowed.length > 0 && !isListed) return undefined;
     guard(path, isListed);
-    return readUserText(path);
+    return readUserText(path, { decode });
   };
 }
 
 /** Reads a client properties file and resolves its config provider variables. */
 export function readPropertiesFile(path: string): Map<string, string> {
-  return resolveProviders(parseProperties(readUserText(path)), { configFile: path });
+  return resolveProviders(readUserProperties(path), { configFile: path });
 }
 
 /** Resolves all variables in `properties`. `sources` lets errors name the file or variable that a config came from. */

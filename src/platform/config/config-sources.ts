@@ -1,6 +1,6 @@
 /** The sources of configs, and the lookup of where a config was set. The lookup runs only to build an error message. */
 import { statSync } from 'node:fs';
-import { listProperties } from '../../base/text/properties.ts';
+import { decodeProperties, listProperties } from '../../base/text/properties.ts';
 import { readUserText } from '../files/user-file.ts';
 import { variableOf } from './environment.ts';
 
@@ -27,23 +27,32 @@ const SYNONYMS: { readonly [key: string]: string } = {
  * undefined if the config was passed directly as an override, or if it is not in the environment and there is no file.
  */
 export function findConfigOrigin(key: string, sources: ConfigSources): string | undefined {
-  const { configFile, environment = {}, overrides } = sources;
-  const names = [key, ...(SYNONYMS[key] === undefined ? [] : [SYNONYMS[key]])];
-  if (names.some((name) => overrides?.has(name))) return undefined;
-  for (const name of names) {
-    const variable = variableOf(name, environment);
-    if (variable !== undefined) return variable;
-  }
-  if (configFile === undefined) return undefined;
-  const lineNumber = findLine(configFile, names);
-  return lineNumber === undefined ? configFile : `${configFile}:${lineNumber}`;
+  return configOriginFinder(sources)(key);
 }
 
-function findLine(path: string, names: readonly string[]): number | undefined {
+/** Returns `findConfigOrigin` for many keys. It reads the file at most once. */
+export function configOriginFinder(sources: ConfigSources): (key: string) => string | undefined {
+  const { configFile, environment = {}, overrides } = sources;
+  let lineByKey: ReadonlyMap<string, number> | undefined;
+  return (key) => {
+    const names = [key, ...(Object.hasOwn(SYNONYMS, key) ? [SYNONYMS[key]!] : [])];
+    if (names.some((name) => overrides?.has(name))) return undefined;
+    for (const name of names) {
+      const variable = variableOf(name, environment);
+      if (variable !== undefined) return variable;
+    }
+    if (configFile === undefined) return undefined;
+    lineByKey ??= readLineNumbers(configFile);
+    const lineNumber = Math.max(...names.map((name) => lineByKey!.get(name) ?? 0));
+    return lineNumber === 0 ? configFile : `${configFile}:${lineNumber}`;
+  };
+}
+
+function readLineNumbers(path: string): Map<string, number> {
   // Look up line numbers only in regular files. A process substitution, `<(…)`, cannot be read a second time.
-  if (!statSync(path).isFile()) return undefined;
-  const properties = listProperties(readUserText(path));
-  return properties.findLast(({ key }) => names.includes(key))?.lineNumber;
+  if (!statSync(path).isFile()) return new Map();
+  const properties = listProperties(readUserText(path, { decode: decodeProperties }));
+  return new Map(properties.map(({ key, lineNumber }) => [key, lineNumber]));
 }
 
 /** Returns the error message for a config: where it was set, its name, and the reason. */

@@ -2,10 +2,12 @@
  * Reads a key store and detects its format from the content: JKS, PKCS #12 or PEM. Java also accepts either of the
  * first two regardless of `ssl.keystore.type`.
  */
+
 import { DerError } from '../../base/der/der.ts';
+import { decodeUtf8OrLatin1 } from '../../base/text/decode-text.ts';
 import { isJks, readJks } from './jks.ts';
 import { type KeyEntries, KeyStoreError } from './key-entries.ts';
-import { certificatesOf, pemText, privateKeyOf } from './pem.ts';
+import { certificatesOf, privateKeyOf } from './pem.ts';
 import { readPkcs12 } from './pkcs12.ts';
 
 const SEQUENCE = 0x30;
@@ -21,7 +23,7 @@ export function readKeyStore(
 ): KeyEntries {
   const ofKey = keyPassword ?? password ?? '';
   if (isJks(bytes)) return readJks(bytes, password, ofKey);
-  if (bytes[0] !== SEQUENCE) return readPem(pemText(bytes), keyPassword);
+  if (bytes[0] !== SEQUENCE) return readPem(decodeUtf8OrLatin1(bytes), keyPassword);
   try {
     return readPkcs12(bytes, password, ofKey);
   } catch (error) {

@@ -57,15 +57,6 @@ export function privateKeyOf(
   }
 }
 
-/** Decodes a PEM file that may be in UTF-16 or have a byte order mark. */
-export function pemText(bytes: Buffer): string {
-  const mark = bytes.length >= 2 ? bytes.readUInt16BE(0) : 0;
-  if (mark === 0xfffe) return bytes.toString('utf16le');
-  if (mark === 0xfeff && bytes.length % 2 === 0)
-    return Buffer.from(bytes).swap16().toString('utf16le');
-  return bytes.toString('latin1');
-}
-
 export function pemOf(certificate: Buffer): string {
   return pemSection('CERTIFICATE', certificate);
 }

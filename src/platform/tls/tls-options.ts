@@ -1,9 +1,12 @@
 /** Converts a listener's `ssl.*` configs to Node's TLS options. It reads the store files, also on each reload. */
+
 import { X509Certificate } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { createSecureContext, type SecureContextOptions } from 'node:tls';
+import { messageOf } from '../../base/error-message.ts';
+import { UserError } from '../../base/user-error.ts';
 import { ConfigError } from '../../protocol/config/config-value.ts';
 import type { StoreSource, TlsConfig } from '../../protocol/config/tls-config.ts';
+import { readUserFile } from '../files/user-file.ts';
 import { cipherName, protocolOptions, SERVER_OPTIONS } from './cipher-suites.ts';
 import { type KeyEntries, type KeyEntry, KeyStoreError } from './key-entries.ts';
 import { chooseKeys } from './key-selection.ts';
@@ -112,7 +115,7 @@ function readStore(source: StoreSource): KeyEntries {
   };
   try {
     if (source.kind === 'file') {
-      return readKeyStore(readFileSync(source.path), source.password, source.keyPassword);
+      return readKeyStore(readUserFile(source.path), source.password, source.keyPassword);
     }
     const chain = certificatesOf(source.certificates);
     if (source.privateKey === null) {
@@ -122,9 +125,8 @@ function readStore(source: StoreSource): KeyEntries {
     return { keys: [{ alias: 'kafka', key, chain }], trusted: [] };
   } catch (error) {
     if (error instanceof KeyStoreError) throw refuse(`cannot be used: ${error.message}`);
-    if (source.kind === 'file' && (error as NodeJS.ErrnoException).syscall !== undefined) {
-      throw refuse(`cannot be read: ${(error as Error).message}`);
-    }
+    if (error instanceof UserError)
+      throw refuse(`cannot be read: ${messageOf(error.cause ?? error)}`);
     throw error;
   }
 }

@@ -34,7 +34,7 @@ export function parseJaasConfig(text: string): LoginModule {
 
 /** Parses a JAAS file and returns the login modules by context name. */
 export function parseJaasFile(text: string): ReadonlyMap<string, readonly LoginModule[]> {
-  const tokens = new Tokens(text.replace(/^\uFEFF/, ''));
+  const tokens = new Tokens(text);
   const contexts = new Map<string, readonly LoginModule[]>();
   while (!tokens.isAtEnd) {
     const name = tokens.takeName('the name of a context');

@@ -2,6 +2,7 @@
  * Splits a stream into consecutive JSON objects, and yields each as soon as it is complete. The objects may be wrapped
  * in an array.
  */
+import { BYTE_ORDER_MARK } from '../../base/text/decode-text.ts';
 import { badRequest } from '../rest-error.ts';
 
 const QUOTE = 0x22;
@@ -12,7 +13,6 @@ const BRACKET = 0x5b;
 const BRACKET_END = 0x5d;
 /** The bytes that are skipped between objects: whitespace, commas and array brackets. */
 const BETWEEN: ReadonlySet<number> = new Set([0x20, 0x09, 0x0a, 0x0d, 0x2c, BRACKET, BRACKET_END]);
-const BYTE_ORDER_MARK = '\ufeff';
 
 export class JsonSplitter {
   private readonly bytesMax: number;
@@ -36,7 +36,7 @@ export class JsonSplitter {
   }
 
   /** Yields the objects that end in this chunk. Throws a `RestError` if the stream contains anything but objects. */
-  *push(chunk: Buffer): Generator<string> {
+  *push(chunk: Buffer): Generator<Buffer> {
     let start = 0;
     for (let at = 0; at < chunk.length; at++) {
       const byte = chunk[at]!;
@@ -52,7 +52,7 @@ export class JsonSplitter {
         const parts = [...this.parts, chunk.subarray(start, at + 1)];
         this.parts = [];
         this.partBytes = 0;
-        yield Buffer.concat(parts).toString('utf8');
+        yield Buffer.concat(parts);
       }
     }
     if (this.depth > 0) this.keep(chunk.subarray(start));

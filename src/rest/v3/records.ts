@@ -5,7 +5,7 @@
  */
 import type { ServerResponse } from 'node:http';
 import type { Readable } from 'node:stream';
-import { checkJson, type Fields, getItems, getText, recordFieldsOf } from '../json-body.ts';
+import { type Fields, getItems, getText, parseBody, recordFieldsOf } from '../json-body.ts';
 import { invalidBatch, restErrorOf, unprocessable } from '../rest-error.ts';
 import { JsonSplitter } from './json-splitter.ts';
 import { RECORD_FIELDS, readRecord, reportOf } from './produced-record.ts';
@@ -32,8 +32,8 @@ export async function produceStream(asked: HandlerContext): Promise<HandlerConte
   const splitter = new JsonSplitter(RECORD_BYTES_MAX);
   try {
     for await (const chunk of body) {
-      for (const json of splitter.push(chunk as Buffer)) {
-        reports.add(produceOne(asked, json), json.length);
+      for (const bytes of splitter.push(chunk as Buffer)) {
+        reports.add(produceOne(asked, bytes), bytes.length);
         if (reports.isFull) await reports.settled();
       }
     }
@@ -102,9 +102,9 @@ class Reports {
 }
 
 /** Produces one record and returns its report. It never rejects. */
-async function produceOne(asked: HandlerContext, json: string): Promise<object> {
+async function produceOne(asked: HandlerContext, bytes: Buffer): Promise<object> {
   try {
-    checkJson(json);
+    const json = parseBody(bytes);
     return { error_code: 200, ...(await send(asked, recordFieldsOf(json, RECORD_FIELDS))) };
   } catch (error) {
     return errorReport(error);

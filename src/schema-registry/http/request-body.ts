@@ -1,5 +1,7 @@
 /** Parses request bodies, and checks their depth and the size of their schema before any other work. */
+
 import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { decodeText } from '../../base/text/decode-text.ts';
 import { RegistryError, schemaTooLarge } from '../../schema/core/registry/registry-error.ts';
 import { isRequestType } from './media-types.ts';
 import type { RegistryPort } from './registry-port.ts';
@@ -18,13 +20,21 @@ const DEFAULT_RECORD_BYTES_MAX = 1_048_588;
  */
 export function parseJsonBodies(app: FastifyInstance, registry: RegistryPort): void {
   app.removeAllContentTypeParsers();
-  const parse = async ({ headers }: FastifyRequest, text: string): Promise<unknown> => {
+  const parse = async ({ headers }: FastifyRequest, bytes: Buffer): Promise<unknown> => {
     if (!isRequestType(headers)) throw new RegistryError(415, 'HTTP 415 Unsupported Media Type');
-    const body = parseBody(text.replace(/^\ufeff/, ''));
+    const body = parseBody(decodeBody(bytes));
     await checkSchemaSize(body, registry);
     return body;
   };
-  app.addContentTypeParser('*', { parseAs: 'string' }, parse);
+  app.addContentTypeParser('*', { parseAs: 'buffer' }, parse);
+}
+
+function decodeBody(bytes: Buffer): string {
+  try {
+    return decodeText(bytes);
+  } catch (error) {
+    throw new RegistryError(400, `the body is not valid JSON: ${(error as Error).message}`);
+  }
 }
 
 function parseBody(text: string): unknown {

@@ -2,7 +2,7 @@
 
 import type { Login } from '../../client/caller-authorization.ts';
 import { ServiceClient } from '../../http/service-client.ts';
-import { readUserText } from '../../platform/files/user-file.ts';
+import { readUserPem } from '../../platform/files/user-file.ts';
 import { nowMs } from '../../platform/real-time.ts';
 import { sleep } from '../../platform/timers.ts';
 
@@ -18,7 +18,7 @@ export async function awaitConnectors(
   login: Login | undefined,
   caFile: string | undefined,
 ): Promise<boolean> {
-  const ca = caFile === undefined ? undefined : readUserText(caFile);
+  const ca = caFile === undefined ? undefined : readUserPem(caFile);
   const client = new ServiceClient(
     { name: 'Connect worker', mediaType: 'application/json' },
     { url, login, loginHint: 'specify --user', ca, timeoutMs: WAIT_MS },

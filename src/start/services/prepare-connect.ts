@@ -1,7 +1,11 @@
 import { UserError } from '../../base/user-error.ts';
 import { checkConnectors } from '../../connect/start/check-connectors.ts';
 import { readApiBehavior } from '../../connect/start/connect-properties.ts';
-import { checkNames, parseConnectors } from '../../connect/start/connector-files.ts';
+import {
+  checkNames,
+  parseConnectors,
+  readConnectorFile,
+} from '../../connect/start/connector-files.ts';
 import {
   type EmbeddedConnectSettings,
   startEmbeddedConnect,
@@ -11,7 +15,6 @@ import {
   NO_CLIENT,
   readWorkerBehavior,
 } from '../../connect/start/worker-properties.ts';
-import { readUserText } from '../../platform/files/user-file.ts';
 import { parseHttpListeners } from '../../services/settings/http-listeners.ts';
 import type { ConnectSpec, PreparedService } from './service-spec.ts';
 
@@ -42,7 +45,7 @@ export function prepareConnect(spec: ConnectSpec): PreparedService {
   });
   const sources = (spec.connectors ?? []).flatMap((connector, at) =>
     typeof connector === 'string'
-      ? parseConnectors(readUserText(connector), connector)
+      ? readConnectorFile(connector)
       : parseConnectors(JSON.stringify(connector), `connect.connectors[${at}]`),
   );
   const settings = {

@@ -1,4 +1,5 @@
 /** JSON codecs. */
+
 import {
   mayHaveLongInteger,
   parsePreferringNumbers,
@@ -8,6 +9,7 @@ import {
   stringifyKeepingTypes,
 } from '../../base/json/exact-json.ts';
 import { isObject } from '../../base/json/is-object.ts';
+import { withoutByteOrderMark } from '../../base/text/decode-text.ts';
 import { utf8Bytes, utf8Text } from '../core/byte-string.ts';
 import type { Codec, InternalCodec } from '../core/codec.ts';
 import { StreamsError, TopologyError } from '../core/errors.ts';
@@ -106,8 +108,7 @@ function guardingIfMarked(parse: Parse): Parse {
 }
 
 function jsonCodec(write: (value: unknown) => string, parse: Parse): InternalCodec {
-  const read = (source: string): unknown =>
-    parse(source.charCodeAt(0) === 0xfeff ? source.slice(1) : source);
+  const read = (source: string): unknown => parse(withoutByteOrderMark(source));
   return {
     encode: (value) => Buffer.from(write(value)),
     decode: (data) => read(data.toString()),

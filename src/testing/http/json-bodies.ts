@@ -1,5 +1,7 @@
 /** Parses and validates the request bodies of the testing API. */
+
 import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { decodeText } from '../../base/text/decode-text.ts';
 import { BadRequestError } from '../../http/query.ts';
 import { checkBody } from './check-request.ts';
 
@@ -17,23 +19,23 @@ const textByRequest: WeakMap<object, string> = new WeakMap();
 export function acceptJsonBodies(app: FastifyInstance): void {
   app.addHook('preHandler', async (request) => checkBody(request));
   app.removeAllContentTypeParsers();
-  const options = { parseAs: 'string' } as const;
+  const options = { parseAs: 'buffer' } as const;
   app.addContentTypeParser(
     'application/json',
     options,
-    async (request: FastifyRequest, body: string) => {
-      const text = body.replace(/^\ufeff/, '');
-      if (text.trim() === '') return undefined;
-      textByRequest.set(request, text);
+    async (request: FastifyRequest, body: Buffer) => {
       try {
+        const text = decodeText(body);
+        if (text.trim() === '') return undefined;
+        textByRequest.set(request, text);
         return JSON.parse(text);
       } catch (error) {
         throw new BadRequestError(`the body is not valid JSON: ${(error as Error).message}`);
       }
     },
   );
-  app.addContentTypeParser('*', options, async ({ headers }: FastifyRequest, body: string) => {
-    if (body === '') return undefined;
+  app.addContentTypeParser('*', options, async ({ headers }: FastifyRequest, body: Buffer) => {
+    if (body.length === 0) return undefined;
     const { 'content-type': type = 'missing' } = headers;
     throw new MediaTypeError(`content-type must be application/json, but it is ${type}`);
   });

@@ -5,7 +5,7 @@ import { isObject } from '../../base/json/is-object.ts';
 import { jsonMembers } from '../../base/json/json-members.ts';
 import { findJsonError } from '../../base/json/lossless-json.ts';
 import { UserError } from '../../base/user-error.ts';
-import { readUserText } from '../../platform/files/user-file.ts';
+import { DATA_FILE_BYTES_MAX, readUserText } from '../../platform/files/user-file.ts';
 import { overridesFrom } from '../../start/node-properties.ts';
 import { topicFromJson } from '../topics/json-records.ts';
 import type { NewRecord } from '../topics/record-types.ts';
@@ -25,7 +25,7 @@ const STRIMZI_KIND = /\bkind"?\s*:\s*["']?KafkaTopic\b/;
 
 /** Validates all that needs no broker, so that a bad file fails before a data directory is formatted. */
 export function readTopicsFile(path: string): TopicsFile {
-  const json = readUserText(path, 'windows-1252');
+  const json = readUserText(path, { bytesMax: DATA_FILE_BYTES_MAX });
   try {
     return { path, topics: Object.fromEntries(topicsOf(json)) };
   } catch (error) {

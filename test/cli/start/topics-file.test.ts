@@ -21,12 +21,12 @@ it('gives the same topics with a BOM, CRLF or UTF-16', () => {
   expect(read(Buffer.from(`\ufeff${text}`, 'utf16le'))).toEqual(clean);
 });
 
-it('reads the euro sign and the quotes of a file that Windows has saved as ANSI', () => {
+it('refuses a file that Windows has saved as ANSI, whose code page is unknown', () => {
   const bytes = Buffer.from(
-    '{ "a": { "records": [{ "value": "\x93caf\xe9\x94 5 \x80" }] } }',
+    '{ "a": {\r\n"records": [{ "value": "\x93caf\xe9\x94 5 \x80" }] } }',
     'latin1',
   );
-  expect(read(bytes)).toMatchObject({ a: { records: [{ value: '“café” 5 €' }] } });
+  expect(() => read(bytes)).toThrow(`${path}: line 2 is not valid UTF-8: save the text as UTF-8`);
 });
 
 it('keeps each value of a repeated header, and accepts a field that is repeated unchanged', () => {

@@ -13,11 +13,9 @@ import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
-import {
-  detectEncoding,
-  type Line,
-  LineSplitter,
-} from '../../../src/connect/connectors/file/line-splitter.ts';
+import { markedCharset } from '../../../src/base/text/decode-text.ts';
+import { fileSource } from '../../../src/connect/connectors/file/file-source.ts';
+import { type Line, LineSplitter } from '../../../src/connect/connectors/file/line-splitter.ts';
 import { expectToReach, unlessFailed } from '../../support/progress.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import {
@@ -36,7 +34,7 @@ const ENCODERS: Record<string, (text: string) => Buffer> = {
 };
 
 function split(bytes: Buffer, position: number, chunkSize: () => number): Line[] {
-  const splitter = new LineSplitter(detectEncoding(bytes), position);
+  const splitter = new LineSplitter(markedCharset(bytes) ?? 'utf-8', position, false);
   const lines: Line[] = [];
   for (let at = position; at < bytes.length; ) {
     const end = at + chunkSize();
@@ -65,11 +63,8 @@ describe('the line splitter', () => {
     },
   );
 
-  it('reads Latin-1, and rejects a line that exceeds the length limit', () => {
-    expect(split(Buffer.from('grün\n', 'latin1'), 0, () => 9)).toEqual([
-      { text: 'grün', endPosition: 5 },
-    ]);
-    const splitter = new LineSplitter(detectEncoding(Buffer.alloc(0)), 0);
+  it('rejects a line that exceeds the length limit', () => {
+    const splitter = new LineSplitter('utf-8', 0, false);
     const chunk = Buffer.alloc(2 ** 20, 'a');
     expect(() => Array.from({ length: 70 }, () => splitter.push(chunk))).toThrow(
       'longer than 64 MiB',
@@ -107,6 +102,48 @@ describe('the FileStream connectors', () => {
     writeFileSync(output, 'before');
     start({ 'connector.class': 'FileStreamSinkConnector', file: output, topics: 'lines' });
     await expectToReach(() => readFileSync(output, 'utf8'), 'before\ngrün\nunfinished\nnull\n');
+  });
+
+  it.each<[Record<string, string>, string]>([
+    [{ charset: 'windows-1250' }, 'Łódź €'],
+    [{ charset: 'windows-1252' }, '£ódŸ €'],
+    [{ 'behavior.on.invalid.bytes': 'replace' }, '\ufffd\ufffdd\ufffd \ufffd'],
+  ])('the FileStream source stops at invalid bytes, and resumes with %j', async (remedy, text) => {
+    const kafka = await broker();
+    const file = join(temporaryDirectory(), 'in');
+    const { start } = await worker(kafka);
+    const source = { 'connector.class': 'FileStreamSource', file, topic: 'lines' };
+    writeFileSync(file, 'one\n\xa3\xf3d\x9f \x80\nthree\n', 'latin1');
+    const first = start(source);
+    expect(await first.trace()).toMatch(
+      /the line at byte 4 is not valid UTF-8: set charset .* behavior.on.invalid.bytes=replace/,
+    );
+    await first.stop();
+    expect(await valuesIn(kafka, 'lines', 1)).toEqual(['one']);
+    start({ ...source, ...remedy });
+    expect(await valuesIn(kafka, 'lines', 3)).toEqual(['one', text, 'three']);
+  });
+
+  it.each<[string, Buffer]>([
+    ['windows-1250', Buffer.from('\ufeff表\n')],
+    ['UTF-16LE', Buffer.from('表\n', 'utf16le')],
+    ['Shift_JIS', Buffer.from('955c0a', 'hex')],
+  ])(
+    'the FileStream source reads charset=%s, unless the file has a mark',
+    async (charset, bytes) => {
+      const kafka = await broker();
+      const file = join(temporaryDirectory(), 'in');
+      writeFileSync(file, bytes);
+      const { start } = await worker(kafka);
+      start({ 'connector.class': 'FileStreamSource', file, topic: 'lines', charset });
+      expect(await valuesIn(kafka, 'lines', 1)).toEqual(['表']);
+    },
+  );
+
+  it('the FileStream source refuses an unknown charset', () => {
+    expect(() => fileSource.config.parse({ topic: 't', charset: 'ansi' })).toThrow(
+      'Expected a charset',
+    );
   });
 
   it('the FileStream source reads a file from the start after it was truncated or replaced', async () => {

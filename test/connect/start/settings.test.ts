@@ -31,6 +31,11 @@ describe('connector files', () => {
       '\n [{"name":"n","connector.class":"C","id":"9007199254740993","city":"K\\u00f6ln"}]',
   };
 
+  it('a JSON connector file is not read as Latin-1', () => {
+    const path = file('rest.json', Buffer.from(texts['rest.json'], 'latin1'));
+    expect(() => readConnectorFiles([path])).toThrow(`${path}: line 1 is not valid UTF-8`);
+  });
+
   it.each(Object.entries(texts))(
     'the connector file %s gives the same config in every encoding',
     (name, text) => {
@@ -38,7 +43,7 @@ describe('connector files', () => {
         Buffer.from(text),
         Buffer.from(`\ufeff${text}`),
         Buffer.from(`\ufeff${text}`, 'utf16le'),
-        Buffer.from(text, 'latin1'),
+        ...(name.endsWith('.properties') ? [Buffer.from(text, 'latin1')] : []),
       ]) {
         expect(readConnectorFiles([file(name, bytes)]).map(({ config }) => config)).toEqual([
           expected,

@@ -41,6 +41,15 @@ it.each(['utf8', 'utf16le'] as const)(
   },
 );
 
+it.each(['compose.yaml', '.env', 'service.env'])('refuses a %s that is not UTF-8', (name) => {
+  const copy = join(temporary, `ansi-${name}`);
+  cpSync(fixture, copy, { recursive: true });
+  writeFileSync(join(copy, name), `\n# K\xf6ln\n${readFileSync(join(copy, name))}`, 'latin1');
+  expect(() => {
+    for (const service of read(copy).services.values()) for (const it of service.errors) throw it;
+  }).toThrow(`${name} cannot be read: line 2 is not valid UTF-8`);
+});
+
 it.each([{ files: ['compose.yaml'] }, { environment: { COMPOSE_FILE: 'compose.yaml' } }])(
   'a Compose file that is named by %j gets no override file',
   (choice) => expect(read(fixture, choice).files).toEqual([join(fixture, 'compose.yaml')]),

@@ -61,7 +61,7 @@ describe('a sasl.jaas.config', () => {
 
 describe('a JAAS file', () => {
   it('a JAAS file is parsed into contexts by name', () => {
-    const contexts = parseJaasFile(`\uFEFF
+    const contexts = parseJaasFile(`
       // As in Kafka's documentation.
       KafkaServer {
         ${PLAIN} required

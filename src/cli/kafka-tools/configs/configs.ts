@@ -1,10 +1,9 @@
 /** `odradek kafka-configs`: ConfigCommand of Apache Kafka. */
 
-import { parseProperties } from '../../../base/text/properties.ts';
 import { UserError } from '../../../base/user-error.ts';
 import type { Admin } from '../../../client/admin/admin.ts';
 import { ResultError } from '../../../client/admin/result.ts';
-import { readUserText } from '../../../platform/files/user-file.ts';
+import { readUserProperties } from '../../../platform/files/user-file.ts';
 import { printLine } from '../../output.ts';
 import {
   CONNECTION_OPTIONS,
@@ -140,7 +139,7 @@ function readChanges(options: ToolOptions): ConfigChanges {
   const added =
     file === undefined
       ? parseAddedConfigs(options.find('add-config') ?? '')
-      : parseProperties(readUserText(file));
+      : readUserProperties(file);
   const invalid = [...added.keys()].find((key) => !/^[$a-zA-Z0-9._-]*$/.test(key));
   if (invalid !== undefined) {
     throw new UserError(`Invalid character found for config key: ${invalid}`);

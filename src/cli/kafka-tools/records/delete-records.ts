@@ -7,7 +7,7 @@ import {
   type TopicPartition,
   topicPartitionKey,
 } from '../../../client/partition-offsets.ts';
-import { readUserText } from '../../../platform/files/user-file.ts';
+import { DATA_FILE_BYTES_MAX, readUserText } from '../../../platform/files/user-file.ts';
 import { ErrorCode, errorName } from '../../../protocol/error-codes.ts';
 import { printLine } from '../../output.ts';
 import {
@@ -31,7 +31,9 @@ export const deleteRecordsTool: KafkaTool = {
   async run(options) {
     checkConnection(options);
     options.require('offset-json-file');
-    const targets = parseTargets(readUserText(options.find('offset-json-file')!));
+    const targets = parseTargets(
+      readUserText(options.find('offset-json-file')!, { bytesMax: DATA_FILE_BYTES_MAX }),
+    );
     await withToolAdmin(options, (admin) => deleteBefore(admin, targets));
     return 0;
   },

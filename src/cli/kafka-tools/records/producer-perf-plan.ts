@@ -5,7 +5,7 @@ import { resolve } from 'node:path';
 import { Prng } from '../../../base/prng.ts';
 import { UserError } from '../../../base/user-error.ts';
 import type { ProducerOptions } from '../../../client/producer/producer-types.ts';
-import { readUserText } from '../../../platform/files/user-file.ts';
+import { DATA_FILE_BYTES_MAX, readUserText } from '../../../platform/files/user-file.ts';
 import type { ConnectionOptions } from '../../client-options.ts';
 import { parseWholeNumber } from '../../key-values.ts';
 import { printLine } from '../../output.ts';
@@ -183,7 +183,7 @@ function payloadSource(options: ToolOptions, prng: Prng): (index: number) => Buf
 
 function readPayloads(path: string, delimiter: string): Buffer[] {
   printLine(`Reading payloads from: ${resolve(path)}`);
-  const text = readUserText(path);
+  const text = readUserText(path, { bytesMax: DATA_FILE_BYTES_MAX });
   const payloads = (delimiter === '\\n' ? text.split(/\r\n?|\n/) : text.split(delimiter)).filter(
     (it) => it !== '',
   );

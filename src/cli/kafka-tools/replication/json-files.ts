@@ -12,7 +12,7 @@ import {
   type ReplicaLog,
   replicaKey,
 } from '../../../client/reassignment/cluster-state.ts';
-import { readUserText } from '../../../platform/files/user-file.ts';
+import { DATA_FILE_BYTES_MAX, readUserText } from '../../../platform/files/user-file.ts';
 
 /** In `log_dirs`, it lets the broker choose the log directory. */
 const ANY_LOG_DIR = 'any';
@@ -102,7 +102,7 @@ function readVersioned(path: string): JsonObject {
 
 /** `problem` is the message of Kafka's tool for a file that is not JSON. The parser's reason is added on a second line. */
 function readObject(path: string, problem: string): JsonObject {
-  const text = readUserText(path);
+  const text = readUserText(path, { bytesMax: DATA_FILE_BYTES_MAX });
   let json: unknown;
   try {
     json = JSON.parse(text);

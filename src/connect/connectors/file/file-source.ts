@@ -1,6 +1,8 @@
 /** `FileStreamSourceConnector`: writes each line of a growing file, or of standard input, to a topic. */
+
 import { crc32c } from '../../../base/crc32c.ts';
 import type { BrokerLogger } from '../../../base/logger.ts';
+import { markedCharset, standardCharset } from '../../../base/text/decode-text.ts';
 import { type ConfigOf, defineConfig, nonEmpty, rangeReason, setting } from '../../data/config.ts';
 import { NULL_DATA } from '../../data/data.ts';
 import { ConnectError } from '../../data/errors.ts';
@@ -8,7 +10,7 @@ import { CONNECT_VERSION, type SourcePlugin, type SourceTask } from '../../data/
 import type { Flat, Header, Position, SourceRecord } from '../../data/record.ts';
 import { primitiveSchema } from '../../data/schemas.ts';
 import { FileInput, type LineInput, StandardInput } from './line-input.ts';
-import { detectEncoding, LineSplitter } from './line-splitter.ts';
+import { type Line, LineSplitter } from './line-splitter.ts';
 
 const definition = defineConfig({
   file: setting.string({
@@ -23,6 +25,20 @@ const definition = defineConfig({
     importance: 'LOW',
     doc: 'The maximum number of lines in one poll.',
   }),
+  charset: setting.string({
+    default: 'UTF-8',
+    check: (name) =>
+      standardCharset(name) === null
+        ? 'Expected a charset such as UTF-8 or windows-1252'
+        : undefined,
+    importance: 'LOW',
+    doc: 'The encoding of a file that has no byte order mark.',
+  }),
+  'behavior.on.invalid.bytes': setting.choice(['fail', 'replace'], {
+    default: 'fail',
+    importance: 'LOW',
+    doc: 'Whether bytes that are not valid in the charset fail the task, or are replaced by U+FFFD.',
+  }),
 });
 type Config = ConfigOf<typeof definition>;
 
@@ -31,6 +47,7 @@ const NO_HEADERS: readonly Header[] = [];
 const CHUNK_BYTES = 256 * 1024;
 /** An offset has the checksum of this many bytes before its position, which shows whether the file still has them. */
 const CHECKED_BYTES = 128;
+const MARK_BYTES_MAX = 3;
 const NO_BYTES = Buffer.alloc(0);
 
 const plugin: SourcePlugin<Config> = {
@@ -168,17 +185,26 @@ class FileSourceTask implements SourceTask {
   }
 
   private async newSplitter(): Promise<LineSplitter | null> {
-    const head = await this.input.read(0, 2);
+    const head = await this.input.read(0, MARK_BYTES_MAX);
     if (!this.input.isSeekable) this.readPosition = 0;
-    const mayBeginMark = head.length === 0 || (head.length === 1 && head[0]! >= 0xfe);
-    return mayBeginMark ? null : new LineSplitter(detectEncoding(head), this.readPosition);
+    const mayBeginMark = head.length < MARK_BYTES_MAX && head.every((byte) => byte >= 0x80);
+    if (mayBeginMark) return null;
+    const charset = markedCharset(head) ?? standardCharset(this.config.charset)!;
+    const replacesInvalid = this.config['behavior.on.invalid.bytes'] === 'replace';
+    return new LineSplitter(charset, this.readPosition, replacesInvalid);
   }
 
   private takeLines(lines: LineSplitter): SourceRecord[] {
     const { topic, 'batch.size': batchSize } = this.config;
     const records: SourceRecord[] = [];
     while (records.length < batchSize) {
-      const line = lines.next();
+      let line: Line | null = null;
+      try {
+        line = lines.next();
+      } catch (error) {
+        // The lines before an invalid one are delivered. The next poll meets it again.
+        if (records.length === 0) throw error;
+      }
       if (line === null) break;
       records.push({
         topic,

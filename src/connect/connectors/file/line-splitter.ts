@@ -1,57 +1,36 @@
 /** Splits a stream of bytes into lines, and tracks the byte position after each line. */
-import { isUtf8 } from 'node:buffer';
+import { lineDecoder, withoutByteOrderMark } from '../../../base/text/decode-text.ts';
 import { DataError } from '../../data/errors.ts';
 
 export type Line = { readonly text: string; readonly endPosition: number };
 
-export type Encoding = {
+type Encoding = {
   /** The size of a code unit. */
   readonly unitBytes: 1 | 2;
   /** The index, within a code unit, of the byte that holds an ASCII character. */
   readonly asciiByte: 0 | 1;
-  decode(bytes: Buffer, start: number, end: number): string;
 };
 
 /** Bounds the memory that a file without line breaks can take. */
 const LINE_BYTES_MAX = 64 * 1024 * 1024;
 const LF = 0x0a;
 const CR = 0x0d;
-const BOM = '\ufeff';
 
-/** A line that is not valid UTF-8 is read as Latin-1, like every other file that a user gives to Odradek. */
-const UTF8: Encoding = {
-  unitBytes: 1,
-  asciiByte: 0,
-  decode(bytes, start, end) {
-    const text = bytes.toString('utf8', start, end);
-    const isValid = !text.includes('\ufffd') || isUtf8(bytes.subarray(start, end));
-    return isValid ? text : bytes.toString('latin1', start, end);
-  },
+const UTF16: { readonly [charset: string]: Encoding } = {
+  'utf-16le': { unitBytes: 2, asciiByte: 0 },
+  'utf-16be': { unitBytes: 2, asciiByte: 1 },
 };
-const UTF16_LE: Encoding = {
-  unitBytes: 2,
-  asciiByte: 0,
-  decode: (bytes, start, end) => bytes.toString('utf16le', start, end),
-};
-const UTF16_BE: Encoding = {
-  unitBytes: 2,
-  asciiByte: 1,
-  decode: (bytes, start, end) =>
-    Buffer.from(bytes.subarray(start, end)).swap16().toString('utf16le'),
-};
-
-/** Returns the encoding of a stream that begins with these bytes: UTF-16 after its byte order mark, or else UTF-8. */
-export function detectEncoding(head: Buffer): Encoding {
-  if (head[0] === 0xff && head[1] === 0xfe) return UTF16_LE;
-  return head[0] === 0xfe && head[1] === 0xff ? UTF16_BE : UTF8;
-}
+/** In every other charset, the bytes of LF and CR are never part of another character. */
+const ASCII_SUPERSET: Encoding = { unitBytes: 1, asciiByte: 0 };
 
 /**
  * A line ends with LF, CRLF or CR. As in Java's connector, a final CR is held back until the next character shows
  * whether it belongs to a CRLF. A byte order mark at position 0 is dropped.
  */
 export class LineSplitter {
+  private readonly charset: string;
   private readonly encoding: Encoding;
+  private readonly decode: (line: Buffer) => string;
   /** The chunks of an unfinished line. They are joined only when its end may have arrived, which keeps the cost linear. */
   private parts: Buffer[] = [];
   private partsBytes = 0;
@@ -63,8 +42,11 @@ export class LineSplitter {
   private nextLf = -1;
   private nextCr = -1;
 
-  constructor(encoding: Encoding, position: number) {
-    this.encoding = encoding;
+  /** `charset` is a standard name. If `replacesInvalid`, invalid bytes become U+FFFD. */
+  constructor(charset: string, position: number, replacesInvalid: boolean) {
+    this.charset = charset;
+    this.encoding = UTF16[charset] ?? ASCII_SUPERSET;
+    this.decode = lineDecoder(charset, !replacesInvalid);
     this.basePosition = position;
   }
 
@@ -96,7 +78,7 @@ export class LineSplitter {
     return true;
   }
 
-  /** Returns the next complete line, or null. */
+  /** Returns the next complete line, or null. A line with invalid bytes throws a `DataError`, and is not consumed. */
   next(): Line | null {
     const { bytes, start, encoding } = this;
     if (this.nextLf < start) this.nextLf = this.find(LF);
@@ -105,10 +87,22 @@ export class LineSplitter {
     const afterBreak = end + encoding.unitBytes;
     const isCr = end === this.nextCr;
     if (afterBreak + (isCr ? encoding.unitBytes : 0) > bytes.length) return null;
+    const text = this.textUpTo(end);
     this.start = afterBreak + (isCr && this.nextLf === afterBreak ? encoding.unitBytes : 0);
-    const text = encoding.decode(bytes, start, end);
-    const hasBom = this.basePosition + start === 0 && text.startsWith(BOM);
-    return { text: hasBom ? text.slice(1) : text, endPosition: this.basePosition + this.start };
+    return { text, endPosition: this.basePosition + this.start };
+  }
+
+  private textUpTo(end: number): string {
+    const position = this.basePosition + this.start;
+    try {
+      const text = this.decode(this.bytes.subarray(this.start, end));
+      return position === 0 ? withoutByteOrderMark(text) : text;
+    } catch {
+      throw new DataError(
+        `the line at byte ${position} is not valid ${this.charset.toUpperCase()}: set charset to the file's encoding, ` +
+          'such as windows-1252, or set behavior.on.invalid.bytes=replace',
+      );
+    }
   }
 
   /** Returns the index of the next code unit that is this ASCII character, or the length of `bytes`. */

@@ -1,9 +1,11 @@
 /** Reads the certificates and keys of a database connection, in the formats that the JDBC drivers and the native clients take. */
+
 import { createPrivateKey, type KeyObject } from 'node:crypto';
 import { readFile, stat } from 'node:fs/promises';
 import { messageOf } from '../../../base/error-message.ts';
+import { decodeUtf8OrLatin1 } from '../../../base/text/decode-text.ts';
 import { readKeyStore } from '../../../platform/tls/key-store.ts';
-import { certificatesOf, pemOf, pemText, privateKeyOf } from '../../../platform/tls/pem.ts';
+import { certificatesOf, pemOf, privateKeyOf } from '../../../platform/tls/pem.ts';
 import { ConnectError } from '../../data/errors.ts';
 
 /** A client's certificate chain and key, as PEM. */
@@ -36,9 +38,11 @@ export async function readIdentity(
   keyPath: string,
   password: string | null,
 ): Promise<ClientIdentity> {
-  const chain = await parseFile(certificatePath, (bytes) => certificatesOf(pemText(bytes)));
+  const chain = await parseFile(certificatePath, (bytes) =>
+    certificatesOf(decodeUtf8OrLatin1(bytes)),
+  );
   const key = await parseFile(keyPath, (bytes) => {
-    const text = pemText(bytes);
+    const text = decodeUtf8OrLatin1(bytes);
     if (text.includes('-BEGIN ')) return privateKeyOf(text, password);
     const passphrase = password === null ? {} : { passphrase: password };
     return createPrivateKey({ key: bytes, format: 'der', type: 'pkcs8', ...passphrase });

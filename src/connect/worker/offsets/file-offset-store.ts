@@ -6,7 +6,7 @@
 import { mkdir, open, readFile, rename } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { compactJson, jsonMembers } from '../../../base/json/json-members.ts';
-import { decodeText } from '../../../base/text/decode-text.ts';
+import { storedText } from '../../../base/text/decode-text.ts';
 import { UserError } from '../../../base/user-error.ts';
 import { withoutLink } from '../../../platform/files/symbolic-links.ts';
 import { SerialQueue } from '../../../platform/serial-queue.ts';
@@ -72,7 +72,7 @@ async function readEntries(path: string): Promise<OffsetEntry[]> {
   if (bytes.length >= 2 && bytes.readUInt16BE() === JAVA_SERIALIZATION_MAGIC) {
     throw new Error('a Java worker wrote it: set offset.storage.file.filename to another file');
   }
-  const text = decodeText(bytes).trim() || '[]';
+  const text = storedText(bytes).trim() || '[]';
   const parsed: unknown = JSON.parse(text);
   if (!Array.isArray(parsed) || !parsed.every((entry) => entry?.key && entry.value)) {
     throw new Error('expected an array of {"key":…,"value":…}');

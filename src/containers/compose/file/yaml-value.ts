@@ -4,7 +4,7 @@ import { homedir } from 'node:os';
 import { relative, resolve } from 'node:path';
 import type * as Yaml from 'yaml';
 import { loadPackage } from '../../../base/load-package.ts';
-import { storedText } from '../../../base/text/decode-text.ts';
+import { decodeText, InvalidTextError } from '../../../base/text/decode-text.ts';
 import { UserError } from '../../../base/user-error.ts';
 import { interpolate, type Variables } from './variables.ts';
 
@@ -150,7 +150,11 @@ export function readText(path: string, referrer?: YamlValue): string {
   if (stats === undefined) throw refuse('does not exist');
   if (!stats.isFile()) throw refuse('is not a file');
   if (stats.size > FILE_BYTES_MAX) throw refuse('exceeds 1 MiB');
-  return storedText(readFileSync(path));
+  try {
+    return decodeText(readFileSync(path)).replaceAll('\r\n', '\n');
+  } catch (error) {
+    throw error instanceof InvalidTextError ? refuse(`cannot be read: ${error.message}`) : error;
+  }
 }
 
 /** Returns the documents of a file, which Compose merges like several files. */

@@ -2,6 +2,7 @@
 
 import { accessSync, constants, existsSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { decodeUtf8OrLatin1 } from '../../../base/text/decode-text.ts';
 import { listUserDirectory, readUserText } from '../../../platform/files/user-file.ts';
 import { runProcessSync } from '../../../platform/process/child-process.ts';
 import { type ContainerFiles, parseMounts } from '../container-files.ts';
@@ -15,7 +16,7 @@ export function containerFiles(forcedLogDir: string | undefined): ContainerFiles
     forcedLogDir,
     isWritable,
     list: listUserDirectory,
-    readText: readUserText,
+    readText: (path) => readUserText(path, { decode: decodeUtf8OrLatin1 }),
   };
 }
 

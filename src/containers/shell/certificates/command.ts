@@ -1,14 +1,16 @@
 /** What `openssl` and `keytool` share: options with one dash, the container's files, and the parts of a new certificate. */
+
 import { generateKeyPair, type KeyObject, X509Certificate } from 'node:crypto';
 import { promisify } from 'node:util';
 import { DerError } from '../../../base/der/der.ts';
+import { decodeUtf8OrLatin1 } from '../../../base/text/decode-text.ts';
 import { UserError } from '../../../base/user-error.ts';
 import { RefusalError } from '../../../interpreter/errors.ts';
 import { openOutput } from '../../../interpreter/files.ts';
 import { readFile, unsupported } from '../../../interpreter/process.ts';
 import { wallMs } from '../../../platform/real-time.ts';
 import { KeyStoreError } from '../../../platform/tls/key-entries.ts';
-import { certificatesOf, pemText } from '../../../platform/tls/pem.ts';
+import { certificatesOf } from '../../../platform/tls/pem.ts';
 import {
   type Extension,
   readRequest,
@@ -111,7 +113,7 @@ export class Command {
 
   readCertificates(option: string): Buffer[] {
     const bytes = this.read(option);
-    const text = pemText(bytes);
+    const text = decodeUtf8OrLatin1(bytes);
     if (text.includes('-BEGIN ')) return certificatesOf(text);
     try {
       return [new X509Certificate(bytes).raw];
@@ -121,7 +123,8 @@ export class Command {
   }
 
   readRequest(option: string): Subject {
-    const [, body] = /CERTIFICATE REQUEST-+([^-]+)-+END/.exec(pemText(this.read(option))) ?? [];
+    const [, body] =
+      /CERTIFICATE REQUEST-+([^-]+)-+END/.exec(decodeUtf8OrLatin1(this.read(option))) ?? [];
     if (body === undefined) throw this.fail(`-${option} is not a certificate request`);
     return readRequest(Buffer.from(body, 'base64'));
   }

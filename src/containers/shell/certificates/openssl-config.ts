@@ -1,6 +1,6 @@
 /** The files of `openssl req -config` and `openssl x509 -extfile`, without variables and includes. */
 import { DerWriterTag, encodeDer } from '../../../base/der/der-writer.ts';
-import { decodeText } from '../../../base/text/decode-text.ts';
+import { decodeUtf8OrLatin1 } from '../../../base/text/decode-text.ts';
 import type { Extension } from '../../../platform/tls/x509.ts';
 import type { Pair } from '../../../platform/tls/x509-fields.ts';
 import { type Command, splitPair } from './command.ts';
@@ -25,7 +25,7 @@ export class OpensslConfig {
 
   constructor(command: Command, option: string) {
     this.command = command;
-    const text = command.has(option) ? decodeText(command.read(option)) : STANDARD_CONFIG;
+    const text = command.has(option) ? decodeUtf8OrLatin1(command.read(option)) : STANDARD_CONFIG;
     let section = new Map<string, string>();
     this.sections.set(UNNAMED_SECTION, section);
     for (const raw of text.split('\n')) {

@@ -1,10 +1,11 @@
 /** The commands of `openssl` that generate and convert private keys. */
+
 import { createPublicKey, type KeyObject, X509Certificate } from 'node:crypto';
-import { decodeText } from '../../../base/text/decode-text.ts';
-import { readFile } from '../../../interpreter/process.ts';
+import { decodeUtf8OrLatin1 } from '../../../base/text/decode-text.ts';
 import { readKeyStore } from '../../../platform/tls/key-store.ts';
-import { pemOf, pemText, privateKeyOf } from '../../../platform/tls/pem.ts';
+import { pemOf, privateKeyOf } from '../../../platform/tls/pem.ts';
 import { chainOf, writePkcs12 } from '../../../platform/tls/pkcs12.ts';
+import { readTextFile } from '../text-file.ts';
 import type { Command, Subcommand } from './command.ts';
 
 const CIPHERS = 'aes128 aes192 aes256 aes-256-cbc des3';
@@ -56,7 +57,7 @@ export function keySizeOf(command: Command): string | undefined {
 export function readKey(command: Command, option: string): KeyObject {
   if (isDer(command, 'inform')) throw command.refuse('-inform DER');
   const password = command.has('passin') ? passwordOf(command, 'passin') : null;
-  return privateKeyOf(pemText(command.read(option)), password, '-passin');
+  return privateKeyOf(decodeUtf8OrLatin1(command.read(option)), password, '-passin');
 }
 
 /** Returns a key in PEM, which is encrypted unless the command or `isPlain` says otherwise. */
@@ -79,7 +80,7 @@ function passwordOf(command: Command, option: string, synonym: string = option):
   const [, source, text = ''] =
     /^(pass|env|file):(.*)/s.exec(command.get(synonym) ?? command.require(option)) ?? [];
   if (source === undefined) throw command.refuse(`-${option} without pass:, env: or file:`);
-  if (source === 'file') return decodeText(readFile(text, process)).split(/\r?\n/)[0]!;
+  if (source === 'file') return readTextFile(text, process).split(/\r?\n/)[0]!;
   const password = source === 'env' ? process.environment.get(text) : text;
   if (password === undefined) throw command.fail(`the variable ${text} is not set`);
   return password;

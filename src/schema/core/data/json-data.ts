@@ -1,7 +1,9 @@
 /** The data of a JSON Schema is JSON text. It is stored as written, with every digit of its numbers. */
+
 import { parseWithBigInts, stringifyExactly } from '../../../base/json/exact-json.ts';
 import { compactJson } from '../../../base/json/json-members.ts';
 import { isJsonObject } from '../../../base/json/lossless-json.ts';
+import { withoutByteOrderMark } from '../../../base/text/decode-text.ts';
 import { compileJsonValidator, type JsonValidator } from '../json/validation/json-validator.ts';
 import { InvalidRecordError, type NamedSchema } from '../parsed-schema.ts';
 import { parseSchemaJson } from '../schema-json.ts';
@@ -16,7 +18,7 @@ export function openJsonCodec(text: string, references: readonly NamedSchema[]):
   let validate: JsonValidator | null = null;
   const encode = (json: string): Buffer => {
     validate ??= compile(text, references);
-    const data = withoutBom(json);
+    const data = withoutByteOrderMark(json);
     const problem = validate(parse(data), data.length);
     if (problem !== null) throw new InvalidRecordError(problem);
     return Buffer.from(compactJson(data));
@@ -25,9 +27,9 @@ export function openJsonCodec(text: string, references: readonly NamedSchema[]):
     recordName: typeof title === 'string' ? title : null,
     encode,
     encodeValue: (value) => encode(stringify(value)),
-    decodeValue: (bytes) => parse(withoutBom(bytes.toString('utf8')), parseWithBigInts),
+    decodeValue: (bytes) => parse(withoutByteOrderMark(bytes.toString('utf8')), parseWithBigInts),
     decode(bytes) {
-      const data = withoutBom(bytes.toString('utf8'));
+      const data = withoutByteOrderMark(bytes.toString('utf8'));
       parse(data);
       return compactJson(data);
     },
@@ -48,10 +50,6 @@ function compile(text: string, references: readonly NamedSchema[]): JsonValidato
       throw error;
     };
   }
-}
-
-function withoutBom(json: string): string {
-  return json.startsWith('\ufeff') ? json.slice(1) : json;
 }
 
 /** Returns a value as JSON. It refuses what `JSON.stringify` would turn into `null` or `{}`. */
