@@ -19,6 +19,11 @@ const DATE_NAME = /(?:^|[\W_])(?:date|datum|fecha)(?:$|[\W_])|^(?:birth)?day$|[\
 /** Matches what Excel saves of a number with 12 digits or more, such as an id: only its first six digits. */
 const ROUNDED = /^\d[.,]\d{1,5}E\+(?:1[1-9]|2\d)$/;
 
+/** Returns true for a name such as `id`, `order_id` or `orderId`. */
+export function isIdName(name: string): boolean {
+  return /(?:^|[\W_])(?:id|key|ean|gtin|isbn|sku)$/i.test(name) || /[a-z]I[dD]$/.test(name);
+}
+
 /** How well the cells of a column fit one format. */
 type Fit = {
   readonly format: CellFormat;
@@ -40,12 +45,16 @@ export class ColumnTypeInference {
   private hasOnlyDateSerials: boolean;
   /** The type that a schema gives the column, or null if there is no schema. */
   private readonly declaredType: DeclaredType | null;
+  /** Whether the cells identify something, so that a rounded one is wrong. */
+  private readonly isId: boolean;
 
   constructor(
     name: string,
     formats: readonly CellFormat[],
     declaredType: DeclaredType | null = null,
+    isId: boolean = false,
   ) {
+    this.isId = isId;
     this.name = name;
     this.declaredType = declaredType;
     this.hasOnlyDateSerials = declaredType === null && DATE_NAME.test(name);
@@ -59,7 +68,7 @@ export class ColumnTypeInference {
 
   add(text: string, line: number): void {
     this.cellCount++;
-    this.firstWarning ??= this.warningFor(text, line);
+    if (ROUNDED.test(text)) this.onRounded(text, line);
     this.hasCodes ||= CODE.test(text);
     this.hasOnlyDateSerials &&= DATE_SERIAL.test(text);
     let previous: string | null = null;
@@ -144,11 +153,15 @@ export class ColumnTypeInference {
     return this.firstWarning === null ? [] : [this.firstWarning];
   }
 
-  private warningFor(text: string, line: number): string | null {
-    const doubt = ROUNDED.test(text)
-      ? 'looks like a long number that a spreadsheet has rounded: if it is an id, export the column again as text'
-      : (this.declaredType?.doubt(text) ?? null);
-    return doubt && `warning: line ${line}: "${text}" in column ${this.name} ${doubt}`;
+  /** A quantity may be meant as it is written, so only an id is an error. */
+  private onRounded(text: string, line: number): void {
+    const finding = `line ${line}: "${text}" in column ${this.name} looks like a long number that a spreadsheet has rounded`;
+    if (this.isId) {
+      throw new UserError(
+        `${finding}: export the column again as text, or keep the cell as it is with --text-column`,
+      );
+    }
+    this.firstWarning ??= `warning: ${finding}: if it is an id, export the column again as text`;
   }
 
   /** Throws if most cells are numbers. The others are then probably a units row, a totals row or `n/a`. */

@@ -7,7 +7,7 @@ import { UserError } from '../base/user-error.ts';
 import type { FieldType, ValueType } from '../schema/core/data/value-type.ts';
 import { CELL_FORMATS, DECIMAL_POINT } from './cell-formats.ts';
 import { openCellZone } from './cell-zone.ts';
-import { ColumnTypeInference } from './column-type-inference.ts';
+import { ColumnTypeInference, isIdName } from './column-type-inference.ts';
 import { CsvColumn } from './csv-column.ts';
 import { type CsvFile, openCsvFile, type Row, readRows, sampleRows } from './csv-file.ts';
 import { checkWidth, columnNames, findHeader } from './csv-header.ts';
@@ -66,7 +66,6 @@ type NewSurvey = (at: number, type: ValueType | undefined, purpose?: string) => 
 type KeyColumns = {
   readonly ats: readonly number[];
   readonly fields: readonly FieldType[] | null;
-  readonly warnings: readonly string[];
 };
 
 type Sheet = { readonly file: CsvFile; readonly header: Row; readonly names: readonly string[] };
@@ -100,9 +99,6 @@ export async function openCsvTable(
   const layout = await readColumns(sheet, options, types, onProgress);
   const { columns, keyOf, size, hasAllKeys } = layout;
   const notes = [
-    ...(file.charset === 'windows-1252' && options.charset === undefined
-      ? ['the text is not UTF-8 and is read as Windows-1252; --charset selects another encoding']
-      : []),
     ...(sample[0]!.line < header.line
       ? [`the header is line ${header.line}; the lines above it are skipped`]
       : []),
@@ -125,7 +121,7 @@ async function readColumns(
   types: SchemaTypes | null,
   onProgress: (fraction: number) => void,
 ): Promise<Columns> {
-  const { file, header, names } = sheet;
+  const { header, names } = sheet;
   const { nullValue } = options;
   const key = await findKeyColumns(sheet, options, types?.keyType);
   const skipped = new Set(options.skipColumn?.map((it) => indexOf(names, it, '--skip-column')));
@@ -133,7 +129,7 @@ async function readColumns(
   const matches = types === null ? [] : fieldsOfColumns(kept, types.valueType);
   const fieldAt = (at: number): FieldType | null =>
     typeof matches[at] === 'object' ? matches[at] : null;
-  const newSurvey = surveyFactory(names, options);
+  const newSurvey = surveyFactory(names, options, key.ats, skipped);
   const surveys = names.map((_, at) => newSurvey(at, fieldAt(at)?.type));
   const keySurveys = types?.keyType
     ? typedKeySurveys(key, types.keyType, newSurvey)
@@ -144,7 +140,7 @@ async function readColumns(
     nullValue,
     onProgress,
   );
-  const likely = likelyOptions(file, surveys);
+  const likely = likelyOptions(sheet, surveys);
   const open = ({ at, inference }: Survey, field: FieldType | null): CsvColumn =>
     new CsvColumn(at, inference.name, inference.decide(likely), field, nullValue);
   const used = surveys.filter(({ at, inference }) => {
@@ -171,7 +167,6 @@ async function readColumns(
       `columns: ${used.map(describe).join(', ')}`,
       ...(types?.keyType && keyParts.length > 0 ? [`key: ${keyParts.join(', ')}`] : []),
       ...new Set([...used, ...keySurveys].flatMap(({ inference }) => inference.warnings)),
-      ...key.warnings,
     ],
     size,
     hasAllKeys: keySurveys.some(({ inference }) => inference.cellCount === size.rowCount),
@@ -202,37 +197,40 @@ async function findKeyColumns(
   { keyColumn = [], nullValue }: CsvOptions,
   type: ValueType | null | undefined,
 ): Promise<KeyColumns> {
-  if (keyColumn.length === 0) return { ats: [], fields: null, warnings: [] };
+  if (keyColumn.length === 0) return { ats: [], fields: null };
   const find = (name: string): number => indexOf(names, name, '--key-column');
-  const last = find(keyColumn.at(-1)!);
+  const ats = [...new Set(keyColumn.map(find))];
   const firstCell = async (): Promise<string | undefined> => {
     for await (const row of readRows(file)) {
-      const cell = row.cells[last];
+      const cell = row.cells[ats[0]!];
       if (isData(row, header) && cell && cell !== nullValue) return cell;
     }
     return undefined;
   };
   if (type?.kind === 'record') {
-    const ats = [...new Set(keyColumn.map(find))];
     const fields = await keyFieldsOf(
       ats.map((at) => names[at]!),
       type,
       firstCell,
     );
-    if (fields !== null) return { ats, fields, warnings: [] };
+    if (fields !== null) return { ats, fields };
   }
-  const warning = `warning: the key is column ${names[last]} alone: several columns can only fill the fields of a key schema`;
-  return { ats: [last], fields: null, warnings: new Set(keyColumn).size > 1 ? [warning] : [] };
+  if (ats.length === 1) return { ats, fields: null };
+  throw new UserError(
+    'several --key-column options need --schema, and a key schema that is a record with a field for each: ' +
+      'name one column, or register such a schema',
+  );
 }
 
 /** Returns the options that describe how the file probably writes numbers and dates. */
-function likelyOptions({ delimiter }: CsvFile, surveys: readonly Survey[]): string[] {
+function likelyOptions({ file, names }: Sheet, surveys: readonly Survey[]): string[] {
   // A column that fits only one format shows how the file writes them.
   const likely = surveys.flatMap(({ inference: { formats } }) =>
     formats.length === 1 ? formats[0]!.option : [],
   );
-  // Spreadsheets that write a decimal comma use semicolons as the delimiter.
-  const assumesPoint = delimiter !== ';' && !likely.some((it) => it.startsWith('--decimal'));
+  // A spreadsheet that writes a decimal comma does not delimit with commas. Other delimiters occur with both marks.
+  const hasCommas = file.delimiter === ',' && names.length > 1;
+  const assumesPoint = hasCommas && !likely.some((it) => it.startsWith('--decimal'));
   return assumesPoint ? [...likely, DECIMAL_POINT.option] : likely;
 }
 
@@ -262,6 +260,8 @@ function isData({ line, cells }: Row, header: Row): boolean {
 function surveyFactory(
   names: readonly string[],
   { textColumn = [], decimal, dateOrder, timeZone }: CsvOptions,
+  keyAts: readonly number[],
+  skipped: ReadonlySet<number>,
 ): NewSurvey {
   const chosen = { number: decimal, date: dateOrder, boolean: undefined, json: undefined };
   const formats = CELL_FORMATS.filter(({ type, option }) => option.endsWith(chosen[type] ?? ''));
@@ -274,11 +274,13 @@ function surveyFactory(
   return (at, type, purpose) => {
     const name = names[at]!;
     if (text.has(at)) return { at, inference: new ColumnTypeInference(name, []) };
-    if (type === undefined) return { at, inference: new ColumnTypeInference(name, formats) };
+    const isId = keyAts.includes(at) || (!skipped.has(at) && isIdName(name));
+    if (type === undefined)
+      return { at, inference: new ColumnTypeInference(name, formats, null, isId) };
     const declared = { ...declaredTypeOf(type, formats, zone), purpose };
     return {
       at,
-      inference: new ColumnTypeInference(name, formatsOf(type, formats, zone), declared),
+      inference: new ColumnTypeInference(name, formatsOf(type, formats, zone), declared, isId),
     };
   };
 }

@@ -9,9 +9,9 @@ import { isDateRecord } from './schema-formats.ts';
 const JSON_OBJECT = /^\s*\{\s*["}]/;
 
 /**
- * Returns the field of the key that each column fills, or null if the last column holds the whole key.
+ * Returns the field of the key that each column fills, or null if the only column holds the whole key.
  *
- * @param firstCell Returns the first value in the last of the columns.
+ * @param firstCell Returns the first value in a single column.
  */
 export async function keyFieldsOf(
   names: readonly string[],
@@ -26,7 +26,6 @@ export async function keyFieldsOf(
   const { matches, missing } = matchFields(names, fields);
   const unknown = names.find((_, at) => matches[at] === undefined);
   if (unknown !== undefined) {
-    if (JSON_OBJECT.test((await firstCell()) ?? '')) return null;
     throw new UserError(
       `the key schema is a record that has no field for --key-column ${unknown}: ` +
         `its fields are ${fields.map(({ name }) => name).join(', ')}`,

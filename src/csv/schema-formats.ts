@@ -17,8 +17,6 @@ export type DeclaredType = {
   readonly purpose?: string | undefined;
   /** Says what to do about a cell that does not fit. */
   advise(cell: string): string;
-  /** Says why a valid cell may not mean what it is read as, or returns null. */
-  doubt(cell: string): string | null;
 };
 
 /** What error messages and notes call each type. */
@@ -50,9 +48,6 @@ const EXPECTED: { readonly [kind in ValueType['kind']]?: string } = {
 };
 const EPOCH_UNITS: { readonly [digits: number]: string } = { 3: 'milli', 6: 'micro', 9: 'nano' };
 
-/** A spreadsheet's serial number of 1970-01-01. As days since 1970, it is in 2040. */
-const SERIAL_OF_1970 = 25_569;
-
 const ZONE = / ?(?:Z|UTC|(?<=:\d\d(?:\.\d+)? ?)([+-]\d\d)(?::?(\d\d))?)$/i;
 const TIME = /^\d\d?:\d\d(?::\d\d(?:\.\d+)?)?(?: ?[AP]M)?$/i;
 
@@ -74,13 +69,7 @@ export function declaredTypeOf(
     const expected = type.kind in EXPECTED ? `expected ${EXPECTED[type.kind]}${epoch}; ` : '';
     return `${expected}correct the cell, or name a missing value with --null-value`;
   };
-  const doubt = (cell: string): string | null => {
-    const date = epochDaysCell(cell, type);
-    return date === undefined
-      ? null
-      : `is read as days since 1970, which is ${date}: if it is a spreadsheet's serial number, write the dates as text`;
-  };
-  return { name: TYPE_NAMES[type.kind], advise, doubt };
+  return { name: TYPE_NAMES[type.kind], advise };
 }
 
 /**
@@ -108,10 +97,7 @@ export function formatsOf(
           /^(?:NaN|-?Infinity)$/.test(cell) ? `"${cell}"` : numberCell(convert)(cell),
       );
     case 'date':
-      return each(
-        'date',
-        (convert) => (cell) => quoted(dateCell(cell, convert) ?? epochDaysCell(cell, type)),
-      );
+      return each('date', (convert) => (cell) => quoted(dateCell(cell, convert)));
     case 'timestamp':
       return each(
         'date',
@@ -169,13 +155,6 @@ function booleanCell(cell: string): string | null {
 function epochCell(cell: string, epochDigits: number | undefined): string | null {
   const secondsDigits = cell.length - (epochDigits ?? Number.NaN);
   return secondsDigits >= 9 && secondsDigits <= 11 && /^[1-9]\d*$/.test(cell) ? cell : null;
-}
-
-/** Returns the ISO date of a count of days since 1970, unless the number is more likely a spreadsheet's serial number. */
-function epochDaysCell(cell: string, type: ValueType): string | undefined {
-  if (type.kind !== 'date' || type.isEpochDays !== true) return undefined;
-  if (!/^-?\d{1,5}$/.test(cell) || Number(cell) >= SERIAL_OF_1970) return undefined;
-  return new Date(Date.UTC(1970, 0, 1 + Number(cell))).toISOString().slice(0, 10);
 }
 
 /** Returns the ISO date of a cell, which may have the time 00:00. */

@@ -1,4 +1,5 @@
 /** `odradek produce --csv`: produces the rows of CSV files, or of standard input, as JSON objects. */
+
 import { createReadStream, createWriteStream, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
@@ -12,6 +13,7 @@ import {
   openCsvTable,
 } from '../../csv/csv-table.ts';
 import type { SchemaTypes } from '../../csv/schema-columns.ts';
+import { TextCheck } from '../../csv/text-check.ts';
 import type { TopicRules } from '../../csv/topic-rules.ts';
 import { printableText, printNote } from '../output.ts';
 import { Progress } from '../progress.ts';
@@ -56,7 +58,9 @@ export function produceCsv(
     for (const path of paths.length === 0 ? ['-'] : paths) {
       const name = path === '-' ? 'standard input' : path;
       const copy = join(directory, `${tables.length}.csv`);
-      const table = await inFile(name, async () => csv.open(await rereadable(path, copy), name));
+      const table = await inFile(name, async () =>
+        csv.open(await rereadable(path, copy, options.charset), name),
+      );
       tables.push({ name, table });
     }
     const producer = await target.openProducer();
@@ -159,14 +163,28 @@ function located(place: string, error: unknown): unknown {
 }
 
 /** Returns the path of a file that can be read several times. Standard input and pipes are first copied to `copy`. */
-async function rereadable(path: string, copy: string): Promise<string> {
+async function rereadable(
+  path: string,
+  copy: string,
+  charset: string | undefined,
+): Promise<string> {
   try {
     if (path !== '-' && statSync(path).isFile()) return path;
     if (path === '-' && process.stdin.isTTY)
       printNote('enter CSV with a header row; end with Ctrl-D');
-    await pipeline(path === '-' ? process.stdin : createReadStream(path), createWriteStream(copy));
+    // An endless device must not fill the disk.
+    const check = new TextCheck(charset);
+    async function* checked(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+      for await (const chunk of chunks) {
+        check.add(chunk);
+        yield chunk;
+      }
+    }
+    const source = path === '-' ? process.stdin : createReadStream(path);
+    await pipeline(checked(source), createWriteStream(copy));
     return copy;
   } catch (error) {
+    if (error instanceof UserError) throw error;
     throw new UserError(`cannot read the file: ${(error as Error).message}`);
   }
 }

@@ -56,7 +56,7 @@ function csvOptions(command: Command): Command {
       [],
     )
     .option('--delimiter <text>', 'with --csv: the delimiter (default: detected)')
-    .option('--charset <name>', 'with --csv: the character encoding (default: detected)')
+    .option('--charset <name>', 'with --csv: the character encoding (default: utf-8)')
     .option(
       '--header-line <line>',
       'with --csv: the line that names the columns (default: detected)',

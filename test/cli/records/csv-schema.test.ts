@@ -115,14 +115,10 @@ it.each<[unknown, string, string]>([
   await expect(produce(withColumn(type), `n;a\n1;${cell}\n`)).rejects.toThrow(message);
 });
 
-it('reads a small number as the days of an Avro date, with a warning', async () => {
-  const topic = await produce(withColumn(logical('int', 'date')), 'n,a\n1,20484\n2,-1\n');
-  expect(await consume(topic)).toBe('{"n":1,"a":"2026-01-31"}\n{"n":2,"a":"1969-12-31"}');
-  const { stderr } = await runCommand([
-    ...['produce', topic, '--csv', join(directory, 'in.csv'), '-b', kafka.bootstrapServers],
-    ...['--schema', '--registry', kafka.schemaRegistryUrl],
-  ]);
-  expect(stderr).toContain('warning: line 2: "20484" in column a is read as days since 1970');
+it('refuses a number as an Avro date, because it may be the serial number of a spreadsheet', async () => {
+  await expect(produce(withColumn(logical('int', 'date')), 'n,a\n1,20484\n')).rejects.toThrow(
+    'line 2: "20484" in column a is not a valid date: expected an existing date',
+  );
 });
 
 it('matches columns with fields, applies defaults, and encodes the key with its own schema', async () => {
@@ -158,13 +154,6 @@ it.each<[string, TestSchema, string, string[], string[]]>([
     'shelf_id,room\n,west\n"{""shelf_id"":4}",east',
     ['shelf_id'],
     ['', '{"shelf_id":4}'],
-  ],
-  [
-    'the whole key from JSON in the last of several columns',
-    avro(SHELF_ID),
-    'key,room\n"{""shelf_id"":4}",east',
-    ['room', 'key'],
-    ['{"shelf_id":4}'],
   ],
   [
     'several fields',
@@ -205,6 +194,13 @@ it.each([
   await expect(keysOf(avro({ name: 'id', type: 'string' }), csv, 'id')).rejects.toThrow(message);
 });
 
+it('refuses a second key column beside one of whole keys', async () => {
+  const csv = 'key,room\n"{""shelf_id"":4}",east';
+  await expect(keysOf(avro(SHELF_ID), csv, 'room', 'key')).rejects.toThrow(
+    'has no field for --key-column room',
+  );
+});
+
 it("names the key's field for a cell that fits only the value's", async () => {
   await expect(keysOf(avro(SHELF_ID), 'room\neast', 'room')).rejects.toThrow(
     `"east" in column room is not a valid integer for the key's field shelf_id`,
@@ -214,28 +210,32 @@ it("names the key's field for a cell that fits only the value's", async () => {
 it.each<[string, TestSchema, string]>([
   ['field', avro({ name: 'id', type: 'string' }), ' as the field id'],
   ['whole', { schema: '"string"' }, ''],
-])('describes a column that only the key has, with its warnings: %s', async (topic, key, field) => {
-  await register(`${topic}-key`, key);
-  await register(`${topic}-value`, avro(ROOM));
-  const path = join(directory, 'key.csv');
-  writeFileSync(path, 'code,room\n1.21209E+18,west\n');
-  const { stderr } = await runWithSchema('produce', topic, '--csv', path, '--key-column', 'code');
-  expect(stderr).toMatch(/warning: .*1\.21209E\+18/);
-  expect(stderr).toContain(`key: code (text)${field}\n`);
-});
-
-it.each(['a b', 'b a b', 'none b'])(
-  'warns that only the last of the key columns %s counts if the key is no record',
-  async (columns) => {
-    const path = join(directory, 'plain.csv');
-    writeFileSync(path, 'a,b\n1,2\n');
-    const topic = `plain-${columns.replaceAll(' ', '-')}`;
-    const words = ['--csv', path, ...columns.split(' ').flatMap((it) => ['--key-column', it])];
-    const { stderr } = await runCommand(['produce', topic, ...words, '-b', kafka.bootstrapServers]);
-    expect(stderr).toContain('warning: the key is column b alone');
-    expect(await odradek('consume', topic, '-x', '-f', '%k')).toBe('2');
+])(
+  'describes a column that only the key has, and refuses a rounded key: %s',
+  async (topic, key, field) => {
+    await register(`${topic}-key`, key);
+    await register(`${topic}-value`, avro(ROOM));
+    const path = join(directory, 'key.csv');
+    writeFileSync(path, 'code,room\n1.21209E+18,west\n');
+    const words = ['produce', topic, '--csv', path, '--key-column', 'code'];
+    await expect(runWithSchema(...words)).rejects.toThrow('that a spreadsheet has rounded');
+    writeFileSync(path, 'code,room\nA7,west\n');
+    const { stderr } = await runWithSchema(...words);
+    expect(stderr).toContain(`key: code (text)${field}\n`);
   },
 );
+
+it('refuses several key columns if the key is no record, but not one that is repeated', async () => {
+  const path = join(directory, 'plain.csv');
+  writeFileSync(path, 'a,b\n1,2\n');
+  const words = ['produce', 'plain', '--csv', path, '-b', kafka.bootstrapServers];
+  const withKeys = (...names: string[]) =>
+    runCommand([...words, ...names.flatMap((it) => ['--key-column', it])]);
+  await expect(withKeys('a', 'b')).rejects.toThrow('several --key-column options need --schema');
+  await expect(withKeys('none', 'b')).rejects.toThrow('--key-column none: the columns are a, b');
+  await withKeys('b', 'b');
+  expect(await odradek('consume', 'plain', '-x', '-f', '%k')).toBe('2');
+});
 
 it('reads cells as the types of Protobuf and of JSON Schema', async () => {
   const csv = 'id;zip;total;at;note\n18446744073709551615;10115;2,50;31.01.2026 13:05 UTC;\n';

@@ -33,7 +33,7 @@ describe('the same table in different CSV dialects', () => {
       'with a byte-order mark and CRLF': `\ufeff${CLEAN.replaceAll('\n', '\r\n')}`,
       'with CR and no final line break': CLEAN.trim().replaceAll('\n', '\r'),
       'in UTF-16 with tabs': Buffer.from(`\ufeff${GERMAN.replaceAll(';', '\t')}`, 'utf16le'),
-      'from a German Excel, in Windows-1252': Buffer.from(GERMAN.replace('€', '\x80'), 'latin1'),
+      'from a German Excel': GERMAN,
       'with spaces between thousands': GERMAN.replace('1.200', '1\u202f200'),
       'with commas between thousands': CLEAN.replace('1200.25', '"1,200.25"'),
       'with American dates': CLEAN.replace(/2026-0(\d)-0?(\d+)/g, '$1/$2/2026'),
@@ -75,7 +75,11 @@ it.each<[string, CsvOptions, string]>([
     {},
     '{"a":"31.01.2026 25:00","b":"31.01.2026 13:00 PM"}',
   ],
-  ['a\tb\n1.234\tx', {}, '{"a":1.234,"b":"x"}'],
+  ['a\tb\n1.234\t0.5', {}, '{"a":1.234,"b":0.5}'],
+  ['a\tb\n1.234\tx', { decimal: 'comma' }, '{"a":1234,"b":"x"}'],
+  ['a|b\n1.5|12', {}, '{"a":1.5,"b":12}'],
+  ['id,b\n1.21209E+18,x', { textColumn: ['id'] }, '{"id":"1.21209E+18","b":"x"}'],
+  ['id,b\n1.21209E+18,x', { skipColumn: ['id'] }, '{"b":"x"}'],
   ['a,b\n1.234,x', {}, '{"a":1.234,"b":"x"}'],
   ['a;b\n1.234;2,5', {}, '{"a":1234,"b":2.5}'],
   ['a;b\n1.234;x', { decimal: 'point' }, '{"a":1.234,"b":"x"}'],
@@ -106,7 +110,19 @@ it.each<[string | Buffer, string]>([
     'a,b\n01/02/2026,x',
     'it is 2026-02-01 (--date-order day-first) or 2026-01-02 (--date-order month-first)',
   ],
-  [Buffer.from('a,b\nx,\xcc\xee\xf1\xea\xe2\xe0', 'latin1'), '--charset windows-1251'],
+  ['a\tb\n1.200\tx', '"1.200" in column a is ambiguous'],
+  ['a|b\n1,200|x', '"1,200" in column a is ambiguous'],
+  ['a\n1.200', '"1.200" in column a is ambiguous'],
+  [
+    Buffer.from('a,b\nx,Krak\xf3w', 'latin1'),
+    'line 2 is not valid UTF-8: save the file as UTF-8, or name its encoding with --charset',
+  ],
+  [Buffer.from('a,b\rx,y\rx,caf\xe9', 'latin1'), 'line 3 is not valid UTF-8'],
+  [
+    Buffer.from('\xef\xbb\xbfa,b\nx,\xe9\n', 'latin1'),
+    'line 2 is not valid UTF-8: save the text as UTF-8',
+  ],
+  ['orderId,b\n1.21209E+18,x', 'line 2: "1.21209E+18" in column orderId looks like a long number'],
   [Buffer.from('a,b\nx,y', 'utf16le'), 'UTF-16 without a byte-order mark'],
   ['id,Order date\n1,46027', "column Order date holds a spreadsheet's serial numbers"],
   ['id,day\n1,46027', "column day holds a spreadsheet's serial numbers"],
@@ -171,9 +187,35 @@ it('reports a missing topic argument instead of waiting for standard input', asy
   ).rejects.toThrow('the topic is missing');
 });
 
-it('warns of an id that a spreadsheet has rounded', async () => {
-  writeFileSync(path, 'id,ratio\n7,1.5E+3\n1.21209E+18,2.5E-12\n');
+it('warns of a quantity that a spreadsheet may have rounded', async () => {
+  writeFileSync(path, 'paid,ratio\n7,1.5E+3\n1.21209E+18,2.5E-12\n');
   expect((await openCsvTable(path, {})).notes.slice(1)).toEqual([
-    expect.stringContaining('line 3: "1.21209E+18" in column id looks like a long number'),
+    expect.stringContaining('line 3: "1.21209E+18" in column paid looks like a long number'),
   ]);
+});
+
+it.each([
+  ['windows-1250', Buffer.from('a,b\n\xa3\xf3d\x9f,\x80', 'latin1'), '{"a":"Łódź","b":"€"}'],
+  ['windows-1252', Buffer.from('a,b\n\x93\xe9\x94,\x80', 'latin1'), '{"a":"“é”","b":"€"}'],
+  ['utf-16le', Buffer.from('a,b\nŁ,€', 'utf16le'), '{"a":"Ł","b":"€"}'],
+  ['windows-1250', Buffer.from('\ufeffa,b\nŁ,€'), '{"a":"Ł","b":"€"}'],
+])('reads --charset %s, unless the file has a mark', async (charset, bytes, json) => {
+  expect(await read(bytes, { charset })).toEqual([json]);
+});
+
+it('refuses a row above the limit before it parses the file', async () => {
+  await expect(read(Buffer.alloc(17 * 2 ** 20, 'a'))).rejects.toThrow(
+    'exceeds the limit of 16 MiB',
+  );
+});
+
+it('stops copying standard input that is not text', async () => {
+  await using kafka = await startTestBroker();
+  let chunkCount = 0;
+  function* zeros() {
+    while (chunkCount++ < 1000) yield Buffer.alloc(65_536);
+  }
+  const words = ['produce', 't', '--csv', '-b', kafka.bootstrapServers];
+  await expect(runCommand(words, zeros() as never)).rejects.toThrow('the file is binary');
+  expect(chunkCount).toBeLessThan(100);
 });

@@ -110,7 +110,7 @@ const INVALID_DECIMAL: LogicalType = {
  */
 const DATE = temporal({
   expected: 'a date such as "2026-01-31"',
-  type: { kind: 'date', isEpochDays: true },
+  type: { kind: 'date' },
   instantProblem:
     ', whose day depends on the time zone: pass the day as a string, or a Date at midnight UTC',
   format: (days) => formatDateTime(days * DAY_MS, 3)?.slice(0, 10),

@@ -9,8 +9,7 @@ export type ScalarType =
       /** `any` is JSON that the schema does not restrict, or that has no simpler description. */
       readonly kind: 'any' | 'boolean' | 'integer' | 'float' | 'text' | 'uuid' | 'time';
     }
-  /** `isEpochDays`: the schema stores a date as the number of days since 1970. */
-  | { readonly kind: 'date'; readonly isEpochDays?: boolean }
+  | { readonly kind: 'date' }
   /** `scale` is the least number of decimals. It is null for a JSON number, which may just as well be a printed double. */
   | { readonly kind: 'decimal'; readonly scale: number | null }
   /**
