@@ -5,6 +5,7 @@
 import { withoutCommands } from '../base/text/workflow-commands.ts';
 import { UserError } from '../base/user-error.ts';
 import { runCommandLine } from './command-line.ts';
+import { hideSecretArguments } from './user-argument.ts';
 
 /**
  * Node's exit code for an unsettled top-level await. Node sets it only for ES modules, and the bundled CLI is CommonJS.
@@ -27,6 +28,7 @@ function reportUnsettled(): void {
 }
 process.once('beforeExit', reportUnsettled);
 
+hideSecretArguments(process.argv.slice(2));
 runCommandLine(process.argv.slice(2))
   .catch((error: unknown) => {
     const isExpected = error instanceof UserError;

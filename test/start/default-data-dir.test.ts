@@ -1,4 +1,4 @@
-/** The `.gitignore` of the default data directory. */
+/** The `.gitignore` and the permissions of the default data directory. */
 
 import * as fs from 'node:fs';
 import { join } from 'node:path';
@@ -30,6 +30,7 @@ async function run(options: StartBrokerOptions = {}): Promise<void> {
   await (await startBroker({ port: 0, memory: false, ...options })).stop();
 }
 
+const modeOf = (path: string): number => fs.statSync(path).mode & 0o777;
 const ignoreFiles = (): string[] =>
   fs.readdirSync('.', { recursive: true, encoding: 'utf8' }).filter((it) => /gitignore$/.test(it));
 
@@ -53,11 +54,12 @@ it.each([
     },
   ],
 ])(
-  'Git ignores the default data directory that %s creates',
+  'Git and other users do not see the default data directory that %s creates',
   async (_, create) => {
     await create();
     expect(ignoreFiles()).toEqual([IGNORE]);
     expect(fs.readFileSync(IGNORE, 'utf8')).toBe('*\n');
+    if (process.platform !== 'win32') expect(modeOf(DATA)).toBe(0o700);
   },
   60_000,
 );
@@ -81,6 +83,25 @@ it('an existing default data directory gets no .gitignore, and keeps its own', a
   fs.writeFileSync(IGNORE, '!*\n');
   await run();
   expect(fs.readFileSync(IGNORE, 'utf8')).toBe('!*\n');
+});
+
+it('an existing or a named data directory has the usual permissions', async () => {
+  for (const it of [DATA, 'usual']) fs.mkdirSync(it);
+  await run();
+  await run({ dataDir: 'named' });
+  expect([modeOf(DATA), modeOf('named')]).toEqual([modeOf('usual'), modeOf('usual')]);
+});
+
+it.runIf(process.platform === 'linux').each([
+  ['--user alice:hunter2', 'odradek start --port 0 --user ***'],
+  ['--user=alice:hunter2 -o ssl.key.password=hunter2', 'odradek start --port 0 *** -o ***'],
+  ['--user alice', 'odradek.js start --port 0 --user alice'],
+])('with %s, other users see the command line %s', async (options, shown) => {
+  const env = { ...process.env, ODRADEK_PASSWORD: 'hunter2' };
+  const program = new Odradek(`start --port 0 ${options}`.split(' '), { env });
+  await program.serving();
+  const line = fs.readFileSync(`/proc/${program.child.pid}/cmdline`, 'utf8').replaceAll('\0', ' ');
+  expect(line.trimEnd().slice(-shown.length)).toBe(shown);
 });
 
 it('the .gitignore outlasts --fresh, and does not hide a snapshot of the directory', async () => {
