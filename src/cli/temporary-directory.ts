@@ -1,10 +1,8 @@
 /** Provides a private temporary directory for the duration of a command. */
 
-import { mkdtempSync, rmSync } from 'node:fs';
-import { constants, tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { UserError } from '../base/user-error.ts';
-import { TEMPORARY_VARIABLE } from '../platform/files/temporary-files.ts';
+import { rmSync } from 'node:fs';
+import { constants } from 'node:os';
+import { createTemporaryDirectory } from '../platform/files/temporary-files.ts';
 import { printNote } from './output.ts';
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
@@ -16,7 +14,7 @@ const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 export async function withTemporaryDirectory<Result>(
   work: (directory: string) => Promise<Result>,
 ): Promise<Result> {
-  const directory = create();
+  const directory = createTemporaryDirectory();
   const remove = (): void => rmSync(directory, { recursive: true, force: true });
   const exit = (signal: (typeof SIGNALS)[number]): void =>
     process.exit(128 + constants.signals[signal]);
@@ -36,15 +34,5 @@ export async function withTemporaryDirectory<Result>(
     for (const signal of SIGNALS) process.off(signal, exit);
     process.off('exit', removeAtExit);
     remove();
-  }
-}
-
-function create(): string {
-  try {
-    return mkdtempSync(join(tmpdir(), 'odradek-'));
-  } catch (error) {
-    throw new UserError(
-      `cannot create a temporary directory; set ${TEMPORARY_VARIABLE} to a writable one: ${(error as Error).message}`,
-    );
   }
 }

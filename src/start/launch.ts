@@ -86,13 +86,14 @@ export class Launch<Own extends Nodes = Nodes> implements NodeContext {
   /**
    * Resolves when everything is ready. After an error, nothing is left running.
    *
+   * @param announce The caller's last step, whose error also stops everything.
    * @throws {StoppedAtStartError} If `stop` or `kill` has interrupted the startup.
    */
-  start(): Promise<void> {
-    return withRealNextTick(() => this.runStart());
+  start(announce?: () => void): Promise<void> {
+    return withRealNextTick(() => this.runStart(announce));
   }
 
-  private async runStart(): Promise<void> {
+  private async runStart(announce?: () => void): Promise<void> {
     this.checkNotStopped();
     assert(this.state === 'new', 'a launch starts once');
     this.state = 'started';
@@ -106,12 +107,13 @@ export class Launch<Own extends Nodes = Nodes> implements NodeContext {
       await topics?.seed?.(this);
       for (const it of this.prepared) if (it.kind === 'connect') await this.startService(it);
       this.readyLines = (await onReady?.(this)) ?? [];
+      if (isQuiet) this.logger.level = logLevel;
+      announce?.();
     } catch (error) {
       // A node that has halted also fails its shutdown, which must not hide the first error.
       await this.stop().catch(() => {});
       throw error;
     }
-    if (isQuiet) this.logger.level = logLevel;
   }
 
   /** Starts one more service beside the running nodes. It stops with them, unless it is closed before. */

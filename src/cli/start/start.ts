@@ -85,18 +85,19 @@ export function withProcessSettings(options: StartOptions): TestPlan {
   };
 }
 
-/** Resolves to false if a shutdown has interrupted the startup. */
+/** Resolves to false if a shutdown has interrupted the startup. After an error, nothing is left running. */
 export async function startAndAnnounce(launch: Launch, options: StartOptions): Promise<boolean> {
+  const { announce = (it) => printAnnouncement(it, false) } = options;
   try {
-    await launch.start();
+    await launch.start(() => {
+      const warning = findReachWarning(launch);
+      if (warning !== null) launch.warn(warning);
+      announce(describeLaunch(launch));
+    });
   } catch (error) {
     if (error instanceof StoppedAtStartError) return false;
     throw toUserError(error, options);
   }
-  const { announce = (it) => printAnnouncement(it, false) } = options;
-  const warning = findReachWarning(launch);
-  if (warning !== null) launch.warn(warning);
-  announce(describeLaunch(launch));
   return true;
 }
 

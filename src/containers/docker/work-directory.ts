@@ -5,7 +5,6 @@ import {
   constants,
   existsSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   renameSync,
   rmSync,
@@ -13,8 +12,9 @@ import {
   utimesSync,
   writeFileSync,
 } from 'node:fs';
-import { homedir, tmpdir } from 'node:os';
+import { homedir } from 'node:os';
 import { delimiter, join } from 'node:path';
+import { createTemporaryDirectory } from '../../platform/files/temporary-files.ts';
 import { cacheDirectory } from '../../platform/optional-package.ts';
 
 const GENERATED_FILE = /-[\da-f]{16}\.yaml(?:\.\d+)?$/;
@@ -34,7 +34,7 @@ export function openWorkDirectory(environment: NodeJS.ProcessEnv): WorkDirectory
     accessSync(path, constants.W_OK);
     return { path, close: () => {} };
   } catch {
-    const path = mkdtempSync(join(tmpdir(), 'odradek-compose-'));
+    const path = createTemporaryDirectory('odradek-compose-');
     return { path, close: () => rmSync(path, { recursive: true, force: true }) };
   }
 }

@@ -4,14 +4,14 @@
  */
 
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { decodeProperties, parseProperties, propertiesText } from '../../base/text/properties.ts';
 import { UserError } from '../../base/user-error.ts';
 import { RefusalError } from '../../interpreter/errors.ts';
 import { type Output, readFile, unsupported } from '../../interpreter/process.ts';
+import { createTemporaryDirectory } from '../../platform/files/temporary-files.ts';
 import { startProcess } from '../../platform/process/child-process.ts';
 import { processWideOptions } from '../../platform/process/node-options.ts';
 import { sleep } from '../../platform/timers.ts';
@@ -251,7 +251,7 @@ export async function runOdradek(
     ODRADEK_ROUTES_FILE: inner.machine.routesFile('toolRoutesOf'),
     ...variables,
   };
-  const cwd = mkdtempSync(join(tmpdir(), 'odradek-exec-'));
+  const cwd = createTemporaryDirectory('odradek-exec-');
   try {
     for (const [at, content] of files.entries())
       writeFileSync(join(cwd, toolFileName(at)), content);

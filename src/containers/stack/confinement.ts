@@ -5,14 +5,14 @@
  */
 
 import { createHash } from 'node:crypto';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, posix, resolve } from 'node:path';
+import { rmSync } from 'node:fs';
+import { join, posix } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { RefusalError } from '../../interpreter/errors.ts';
 import { findJavaProperty, JAAS_FILE_PROPERTY } from '../../platform/config/java-options.ts';
 import { replaceFile } from '../../platform/files/replace-file.ts';
 import {
+  createTemporaryDirectory,
   keepTemporaryFile,
   restorePrivateDirectory,
 } from '../../platform/files/temporary-files.ts';
@@ -45,7 +45,7 @@ export class Confinement {
   /** A directory that only the user can enter. It exists from its first use until `close`. */
   get directory(): string {
     if (this.path === null || !restorePrivateDirectory(this.path))
-      this.path = mkdtempSync(resolve(tmpdir(), 'odradek-container-'));
+      this.path = createTemporaryDirectory('odradek-container-');
     return this.path;
   }
 

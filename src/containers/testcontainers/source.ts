@@ -1,9 +1,13 @@
 /** `odradek run --testcontainers`: serves Docker's API to the command, with a broker in place of each Kafka container. */
 
-import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
+import { chmodSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { UserError } from '../../base/user-error.ts';
+import {
+  createTemporaryDirectory,
+  temporaryDirectoryError,
+} from '../../platform/files/temporary-files.ts';
 import { isLoopback } from '../../services/client-listener.ts';
 import { readNodeConfig } from '../../start/node-config.ts';
 import { BrokerHost } from '../../testing/host/broker-host.ts';
@@ -59,9 +63,12 @@ export async function testcontainersSource({
     const temporary = resolve(tmpdir());
     const parent = Buffer.byteLength(temporary) > PARENT_BYTES_MAX ? '/tmp' : temporary;
     // Only the user can enter this directory.
-    const directory = mkdtempSync(join(parent, 'odradek-'));
+    const directory = createTemporaryDirectory('odradek-', parent);
     const path = join(directory, 'docker.sock');
-    const close = await serveDockerApi(engine, path);
+    const close = await serveDockerApi(engine, path).catch((error: unknown) => {
+      rmSync(directory, { recursive: true, force: true });
+      throw temporaryDirectoryError(error);
+    });
     chmodSync(path, 0o600);
     const stop = async (): Promise<void> => {
       close();

@@ -3,8 +3,11 @@
  * for three days, and systemd one that is ten days old. A kept file is marked as read, and written again if it is deleted anyway,
  * for example after a laptop has slept for that long.
  */
-import { lstatSync, lutimesSync, mkdirSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { lstatSync, lutimesSync, mkdirSync, mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, resolve } from 'node:path';
+import { messageOf } from '../../base/error-message.ts';
+import { UserError } from '../../base/user-error.ts';
 import { clearInterval, setInterval, wallMs } from '../real-time.ts';
 
 /** The environment variable that sets the temporary directory, for messages. Windows ignores TMPDIR. */
@@ -12,6 +15,25 @@ export const TEMPORARY_VARIABLE: string = process.platform === 'win32' ? 'TEMP' 
 
 const CHECK_INTERVAL_MS = 1000;
 const UNREAD_MS_MAX = 60 * 60 * 1000;
+
+/** Creates a directory that only this user can enter. Throws a `UserError` if the temporary directory is unusable. */
+export function createTemporaryDirectory(
+  prefix: string = 'odradek-',
+  parent: string = tmpdir(),
+): string {
+  try {
+    return mkdtempSync(resolve(parent, prefix));
+  } catch (error) {
+    throw temporaryDirectoryError(error);
+  }
+}
+
+export function temporaryDirectoryError(cause: unknown): UserError {
+  return new UserError(
+    `cannot write to the temporary directory; set ${TEMPORARY_VARIABLE} to a writable one: ${messageOf(cause)}`,
+    { cause },
+  );
+}
 
 /** Calls `restore` whenever the file in a private directory is missing, until the returned function is called. */
 export function keepTemporaryFile(path: string, restore: () => void): () => void {

@@ -1,9 +1,12 @@
 /** Exposes the CA of a broker that has generated its own certificate. */
 
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { keepTemporaryFile } from '../../platform/files/temporary-files.ts';
+import {
+  createTemporaryDirectory,
+  keepTemporaryFile,
+  temporaryDirectoryError,
+} from '../../platform/files/temporary-files.ts';
 
 /** The CA that clients must trust to connect to a broker started with `tls: true`. */
 export type BrokerTls = {
@@ -35,10 +38,15 @@ export class TemporaryCa implements BrokerTls {
 
   get caFile(): string {
     if (this.directory === null) {
-      this.directory = mkdtempSync(join(tmpdir(), 'odradek-'));
+      this.directory = createTemporaryDirectory();
       const path = join(this.directory, 'ca.pem');
       const write = (): void => writeFileSync(path, this.ca);
-      write();
+      try {
+        write();
+      } catch (error) {
+        this.remove();
+        throw temporaryDirectoryError(error);
+      }
       this.release = keepTemporaryFile(path, write);
       if (written.size === 0) process.on('exit', removeAll);
       written.add(this);

@@ -96,7 +96,8 @@ async function runInScope(plan: TestPlan, scope: ErrorScope): Promise<HostedLaun
       resolve(error);
     };
   });
-  const starting = launch.start();
+  // The addresses include the CA's file, which may fail to be written.
+  const starting = launch.start(() => launch.addresses);
   const interruption = await Promise.race([starting, uncaught]);
   if (interruption instanceof Error) {
     // The interrupted startup may never finish. If it fails, it closes what it has opened.

@@ -130,10 +130,17 @@ export async function startSharedBroker(
     name,
     { key: useOf(key), value: useOf(value) },
   ]);
+  let caFile: string | undefined;
+  try {
+    caFile = tls?.caFile;
+  } catch (error) {
+    await broker.stop();
+    throw error;
+  }
   const address = {
     ...{ bootstrapServers, adminUrl: adminUrl!, schemaRegistryUrl, restUrl, connectUrl },
     users: options.users,
-    tls: tls && { ca: tls.ca, caFile: tls.caFile },
+    tls: tls && { ca: tls.ca, caFile: caFile! },
     schemas: Object.fromEntries(schemas),
   };
   return { ...broker, address };
