@@ -1,5 +1,6 @@
 /** Defines `odradek run` and its options. */
 
+import { existsSync } from 'node:fs';
 import { type Command, InvalidArgumentError } from 'commander';
 import { withoutCommands } from '../../base/text/workflow-commands.ts';
 import { SHORT_WAITS_VARIABLE } from '../../start/short-waits.ts';
@@ -40,38 +41,48 @@ export function addRun(program: Command): Command {
       'also set this variable to the address, or to a text with {servers}, {host} or {port}; may be repeated',
       collectVariable,
     );
-  // npm's `odradek.ps1` receives no unquoted `--`.
-  if (process.platform === 'win32' && !process.argv.includes('--'))
-    run.showHelpAfterError(POWERSHELL_HINT);
   addChaosOptions(addAuditOptions(addCheckOptions(run)));
   addComposeOptions(run.addOption(testcontainersOption()).addOption(replaceAllOption()));
-  return refuseOptionsAsValues(groupOptions(addBrokerOptions(run, true)))
-    .addHelpText('after', HELP)
-    .action(async (command: string[]) => {
-      const [check, rest] = takeCheckOptions(run, parsedOptionsOf(run));
-      const [chaos, others] = takeChaosOptions(run, rest);
-      const faults = check ?? chaos;
-      const [audit, { env: variables = [], testcontainers, replaceAll: _, ...options }] =
-        takeAuditOptions(run, others, faults !== null);
-      const showsLog = run.getOptionValueSource('logLevel') !== 'default';
-      // The command's own brokers, such as those of `@EmbeddedKafka`, get short waits too.
-      if (options['shortWaits'] === true) process.env[SHORT_WAITS_VARIABLE] = 'true';
-      const source = testcontainers ? await containerSource(run, options) : undefined;
-      const json = (value: unknown): void => printLine(withoutCommands(jsonText(value)));
-      const printer = { note: printNote, annotate: printWorkflowCommand, json };
-      if (faults === null) options['reportsClientEvents'] = true;
-      // The broker starts while this process loads its other code. An audit first checks that it can write its report.
-      const spawned = audit === null ? new TemporaryBroker(options, showsLog) : undefined;
-      const settings = { options, variables, showsLog, audit, source, printer, spawned };
-      const { runCampaign, runWithBroker } = await import('./run.ts').catch(
-        async (error: unknown) => {
-          await spawned?.stop();
-          throw error;
-        },
-      );
-      if (faults === null) await runWithBroker(command, settings);
-      else await runCampaign(command, settings, faults);
-    });
+  refuseOptionsAsValues(groupOptions(addBrokerOptions(run, true)));
+  if (process.platform === 'win32') explainDroppedSeparator(run);
+  return run.addHelpText('after', HELP).action(async (command: string[]) => {
+    const [check, rest] = takeCheckOptions(run, parsedOptionsOf(run));
+    const [chaos, others] = takeChaosOptions(run, rest);
+    const faults = check ?? chaos;
+    const [audit, { env: variables = [], testcontainers, replaceAll: _, ...options }] =
+      takeAuditOptions(run, others, faults !== null);
+    const showsLog = run.getOptionValueSource('logLevel') !== 'default';
+    // The command's own brokers, such as those of `@EmbeddedKafka`, get short waits too.
+    if (options['shortWaits'] === true) process.env[SHORT_WAITS_VARIABLE] = 'true';
+    const source = testcontainers ? await containerSource(run, options) : undefined;
+    const json = (value: unknown): void => printLine(withoutCommands(jsonText(value)));
+    const printer = { note: printNote, annotate: printWorkflowCommand, json };
+    if (faults === null) options['reportsClientEvents'] = true;
+    // The broker starts while this process loads its other code. An audit first checks that it can write its report.
+    const spawned = audit === null ? new TemporaryBroker(options, showsLog) : undefined;
+    const settings = { options, variables, showsLog, audit, source, printer, spawned };
+    const { runCampaign, runWithBroker } = await import('./run.ts').catch(
+      async (error: unknown) => {
+        await spawned?.stop();
+        throw error;
+      },
+    );
+    if (faults === null) await runWithBroker(command, settings);
+    else await runCampaign(command, settings, faults);
+  });
+}
+
+/** npm's `odradek.ps1` does not receive the first unquoted `--`, so an option such as `--compose` takes the command as its value. */
+function explainDroppedSeparator(run: Command): void {
+  const { argv } = process;
+  const takesWord = run.options.some(
+    ({ optional, long }) =>
+      optional && argv.some((it, at) => it === long && /^[^-\d]/.test(argv[at + 1] ?? '')),
+  );
+  if (argv.includes('--') && !takesWord) return;
+  run.showHelpAfterError(POWERSHELL_HINT).on('option:compose', (file: string | null) => {
+    if (file && !existsSync(file)) run.error(`error: the Compose file ${file} does not exist`);
+  });
 }
 
 function collectVariable(text: string, previous: readonly Variable[] = []): Variable[] {

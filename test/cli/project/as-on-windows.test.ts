@@ -30,8 +30,13 @@ async function errorOf(line: string): Promise<string> {
   return write.mock.calls.map(([text]) => text).join('');
 }
 
-it('odradek run --compose pytest says that PowerShell drops --', async () => {
-  expect(await errorOf('run --compose pytest')).toContain("write '--' before the command");
+it.each([
+  'run --compose pytest',
+  'run --schema-registry pytest',
+  'run --compose npm test',
+  'run --schema-registry npm test -- --watch',
+])('odradek %s says that PowerShell drops --', async (line) => {
+  expect(await errorOf(line)).toContain("write '--' before the command");
 });
 
 it('an error in a command line that has its -- does not mention PowerShell', async () => {
