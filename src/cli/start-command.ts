@@ -1,6 +1,7 @@
 /** Defines `odradek start` and its options, and selects what it runs: a broker, a cluster or a container's entry point. */
 
 import { type Command, InvalidArgumentError, Option, type OptionValues } from 'commander';
+import { isIP } from '../base/ip-address.ts';
 import { UserError } from '../base/user-error.ts';
 import { onFirstClient } from '../platform/process/first-client.ts';
 import type { HostAndPort } from '../protocol/config/endpoints.ts';
@@ -49,12 +50,20 @@ export function addStart(program: Command): void {
     .addOption(
       new Option(
         '--docker [host:port]',
-        'also serve clients in containers, at this address; opens the port to the network ' +
+        'also serve clients in containers, at this address ' +
           `(default: ${DOCKER_HOST}:${DOCKER_PORT})`,
       )
         .preset(`${DOCKER_HOST}:${DOCKER_PORT}`)
         .argParser(dockerAddress)
         .conflicts('container'),
+    )
+    .addOption(
+      new Option(
+        '--docker-bind <address>',
+        "with --docker: listen on this IP address instead of Docker's bridge; 0.0.0.0 opens the ports to the network",
+      )
+        .argParser(ipAddress)
+        .conflicts(['container', 'compose']),
     )
     .option('--with-parent', 'shut down when the parent process exits')
     .option('--with-stdin', 'shut down when standard input closes')
@@ -93,6 +102,11 @@ function dockerAddress(text: string): HostAndPort {
   const parts = /^([\w.-]+)(?::(\d+))?$/.exec(/^\d+$/.test(text) ? `${DOCKER_HOST}:${text}` : text);
   if (parts === null) throw new InvalidArgumentError('It must be PORT, HOST or HOST:PORT.');
   return { host: parts[1]!, port: wholeNumber(1, 65535)(parts[2] ?? DOCKER_PORT) };
+}
+
+function ipAddress(text: string): string {
+  if (isIP(text)) return text;
+  throw new InvalidArgumentError('It must be an IP address of this machine, or 0.0.0.0.');
 }
 
 /** The steps of the process that a user has started. Its children, and those of `odradek run`, skip them. */

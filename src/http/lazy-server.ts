@@ -18,6 +18,8 @@ export type HttpApp = {
 };
 
 export type LazyServerOptions = {
+  /** Further IP addresses to listen on. */
+  readonly otherHosts?: readonly string[] | undefined;
   /** The certificate for HTTPS. Default: plain HTTP. */
   readonly certificate?: ServerCertificate | null | undefined;
   /** The time limit for receiving a complete request, or 0 for none. Default: 10 s. */
@@ -50,7 +52,7 @@ export async function listenLazily(
   load: () => Promise<HttpApp>,
   options: LazyServerOptions = {},
 ): Promise<LazyServer> {
-  const { describeFailure = (message) => ({ error: message }) } = options;
+  const { otherHosts, describeFailure = (message) => ({ error: message }) } = options;
   const app = new LazyApp(load);
   const answer = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     try {
@@ -60,7 +62,7 @@ export async function listenLazily(
       response.end(JSON.stringify(describeFailure((error as Error).message)));
     }
   };
-  const servers = await listenOn({ host, port }, await serverFactory(answer, options));
+  const servers = await listenOn({ host, port, otherHosts }, await serverFactory(answer, options));
   const { address, port: boundPort } = servers[0].address() as AddressInfo;
   // A wildcard address is replaced by the loopback address, which always works locally.
   const urlHost = { '0.0.0.0': '127.0.0.1', '::': '::1' }[address] ?? address;

@@ -40,7 +40,8 @@ export function listenAsService(
   const describeFailure = (message: string): object => errorBody(500, message);
   return listenLazily(host, port, load, { certificate, describeFailure, ...options }).catch(
     (error) => {
-      const described = listenError(title, hostAndPortText(host, port), error);
+      const failed = options.otherHosts?.includes(error.address) ? error.address : host;
+      const described = listenError(title, hostAndPortText(failed, port), error);
       throw described === error ? error : new UserError((described as Error).message);
     },
   );

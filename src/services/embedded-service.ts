@@ -9,7 +9,7 @@ import { type HttpApp, type LazyServer, serviceUrl } from '../http/lazy-server.t
 import { errorBody, listenAsService } from '../http/service-server.ts';
 import type { LocalCertificate } from '../platform/tls/local-certificate.ts';
 import type { Listener } from '../protocol/config/endpoints.ts';
-import { DOCKER_LISTENER } from '../protocol/config/endpoints.ts';
+import { DEFAULT_HOST, DOCKER_LISTENER } from '../protocol/config/endpoints.ts';
 import {
   type ClientListener,
   chooseClientListener,
@@ -30,8 +30,10 @@ export type EmbeddedOptions = {
    */
   readonly epoch?: () => number;
   readonly logger: BrokerLogger;
-  /** The address that the service binds to. Default: the host of the client listener. */
+  /** The address that the service binds to. Default: the host of the client listener, or loopback if only that has TLS. */
   readonly host?: string | undefined;
+  /** Further IP addresses that the service binds to. */
+  readonly otherHosts?: readonly string[] | undefined;
   /** The port that the service listens on. Use 0 for any free port. */
   readonly port: number;
   /** The name of the client listener. Default: the choice of `chooseClientListener`. */
@@ -69,12 +71,15 @@ export async function startEmbeddedService<Settings>(
   { name, title, limits, settings }: EmbeddedService<Settings>,
   options: EmbeddedOptions,
 ): Promise<LazyServer & { readonly host: string }> {
-  const { logger, broker, certificate: local = null } = options;
+  const { logger, broker, otherHosts, certificate: local = null } = options;
   const { config } = broker;
   const clientListener = chooseClientListener(config, options.host, options.listener);
   const listener = clientListener?.listener ?? findPlaintextListener(config);
   if (listener === undefined) throw new UserError(NO_CLIENT_LISTENER);
-  const host = options.host ?? (listener.host === '' ? '0.0.0.0' : listener.host);
+  const isDowngrade = listener.securityProtocol.endsWith('SSL') && local === null;
+  // What the listener encrypts must not cross the network in plain HTTP by default.
+  const staysLocal = isDowngrade && !isLoopback(listener.host);
+  const host = options.host ?? (staysLocal ? DEFAULT_HOST : listener.host || '0.0.0.0');
   const certificate = local === null ? null : { key: local.key, cert: local.certificate };
   const advertisedHost = config.advertisedListeners.findLast(
     ({ name }) => name === listener.name || name === DOCKER_LISTENER,
@@ -94,10 +99,9 @@ export async function startEmbeddedService<Settings>(
     });
   };
   const address = { host, port: options.port, certificate };
-  const server = await listenAsService(title, address, limits, load);
+  const server = await listenAsService(title, address, { ...limits, otherHosts }, load);
   if (clientListener === null) logger.warn(refusal);
-  const isDowngrade = listener.securityProtocol === 'SASL_SSL' && local === null;
-  if (isDowngrade && !isLoopback(host)) {
+  if (isDowngrade && clientListener?.authenticates && !isLoopback(host)) {
     logger.warn(`the ${title} accepts passwords over plain HTTP: put a TLS proxy in front of it`);
   }
   const url = serviceUrl(host, server.port, local !== null);

@@ -9,6 +9,7 @@ import {
   type HostAndPort,
   hostAndPortText,
   isAnyHost,
+  type Listener,
 } from '../protocol/config/endpoints.ts';
 import type { LaunchSpec } from './launch-spec.ts';
 import type { ServiceAddress } from './services/service-spec.ts';
@@ -88,6 +89,7 @@ function serversOf(config: KafkaConfig, spec: LaunchSpec): Server[] {
     (spec.port ?? spec.defaultPort) === 0;
   const servers = config.listeners
     .filter(({ name }) => !isPicked || name === DOCKER_LISTENER)
+    .flatMap((it) => (isBesideLoopback(it) ? [{ ...it, host: DEFAULT_HOST }, it] : it))
     .map(({ name, host, port }): Server => {
       const setting = name === DOCKER_LISTENER ? '--docker' : listenerSetting(config, spec);
       return { name: 'listeners', scheme: `${name}://`, host, port, setting };
@@ -95,6 +97,10 @@ function serversOf(config: KafkaConfig, spec: LaunchSpec): Server[] {
   if (config.adminListener === null) return servers;
   const name = config.boolean('odradek.console') ? 'console' : 'admin server';
   return [...servers, { ...config.adminListener, name, setting: '--admin-port' }];
+}
+
+function isBesideLoopback({ name, host }: Listener): boolean {
+  return name === DOCKER_LISTENER && host !== DEFAULT_HOST && !isAnyHost(host);
 }
 
 function listenerSetting({ staticProperties }: KafkaConfig, { cluster, host }: LaunchSpec): string {

@@ -9,19 +9,24 @@ import {
   hostAndPortText,
 } from '../protocol/config/endpoints.ts';
 
-/** Docker's networks reach the host through an interface that depends on the platform and the network. */
-export const ALL_INTERFACES = '0.0.0.0';
+/** `host` and `port` are the address at which containers reach the first broker. */
+export type DockerAddress = HostAndPort & {
+  /** The address of this machine at which their connections arrive. The listener also gets 127.0.0.1. */
+  readonly bind: string;
+  /** Whether the user has chosen `bind`, and other machines may reach it. */
+  readonly isExposed: boolean;
+};
+
 const PROTOCOL_MAP = 'listener.security.protocol.map';
 
 /**
  * Adds the listener, with the security of the first one, which must be named after its protocol.
  *
- * @param address The address at which containers reach the first broker.
  * @param index The broker's position in its cluster. The brokers use consecutive ports.
  */
 export function addDockerListener(
   properties: Map<string, string>,
-  address: HostAndPort,
+  address: DockerAddress,
   index: number,
 ): void {
   const listeners = properties.get('listeners')!;
@@ -31,7 +36,7 @@ export function addDockerListener(
   const advertised = properties.get('advertised.listeners') ?? listeners;
   const protocols =
     properties.get(PROTOCOL_MAP) ?? `${protocol}:${protocol},CONTROLLER:${protocol}`;
-  properties.set('listeners', `${listeners},${at(ALL_INTERFACES)}`);
+  properties.set('listeners', `${listeners},${at(address.bind)}`);
   properties.set('advertised.listeners', `${advertised},${at(address.host)}`);
   properties.set(PROTOCOL_MAP, `${protocols},${DOCKER_LISTENER}:${protocol}`);
   const prefix = `listener.name.${protocol.toLowerCase()}.`;

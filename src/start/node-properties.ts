@@ -11,7 +11,6 @@ import { ConfigError } from '../protocol/config/config-value.ts';
 import {
   DEFAULT_HOST,
   DEFAULT_PORT,
-  type HostAndPort,
   hostAndPortText,
   isAnyHost,
   type SecurityProtocolName,
@@ -24,7 +23,7 @@ import {
 } from '../protocol/config/strict-mode.ts';
 import { KAFKA_VERSION_CONFIG } from '../protocol/kafka-release.ts';
 import { QUICK_RESTART_CONFIG } from './development-defaults.ts';
-import { addDockerListener, checkNoOwnListeners } from './docker-listener.ts';
+import { addDockerListener, checkNoOwnListeners, type DockerAddress } from './docker-listener.ts';
 import { jaasFileProperties } from './jaas-file.ts';
 import { shortWaitConfigs, type Wait, wantsEarlyFetchResponse } from './short-waits.ts';
 import { applyTier } from './tier-properties.ts';
@@ -46,8 +45,8 @@ export type NodeOptions = ConfigSources & {
   readonly isContainer?: boolean | undefined;
   /** The size limit of the node's recording. */
   readonly recordMegabytes?: number | undefined;
-  /** Adds a listener on all interfaces, which containers reach at this address. */
-  readonly docker?: HostAndPort | undefined;
+  /** Adds a listener for clients in containers. */
+  readonly docker?: DockerAddress | undefined;
   /** Sets `odradek.kafka.version`. */
   readonly kafkaVersion?: string | undefined;
   /** Sets `odradek.tier`. */

@@ -90,6 +90,7 @@ export function findReachWarning(launch: Launch): string | null {
     security,
   } = launch;
   if (docker !== undefined) {
+    if (!docker.isExposed) return null;
     const ports = [
       ...addresses.brokers.map((_, at) => docker.port + at),
       ...exposedServices(launch).map(({ url }) => new URL(url).port),
@@ -99,7 +100,8 @@ export function findReachWarning(launch: Launch): string | null {
         ? 'can read and write all data. Add --user to require a password'
         : 'can connect with a password';
     const opened = `${ports.length === 1 ? 'port' : 'ports'} ${ports.join(', ')}`;
-    return `--docker opens ${opened} on all network interfaces: every machine that reaches this one ${access}`;
+    const where = isAnyHost(docker.bind) ? 'all network interfaces' : docker.bind;
+    return `--docker opens ${opened} on ${where}: every machine that reaches this one ${access}`;
   }
   const { advertisedListeners, brokerListeners } = nodes.config;
   const advertisesLocalhost = advertisedListeners.every(

@@ -2,9 +2,11 @@
 import type { OptionValues } from 'commander';
 import { UserError } from '../../base/user-error.ts';
 import type { Environment } from '../../platform/config/config-sources.ts';
+import { DEFAULT_HOST, isAnyHost } from '../../protocol/config/endpoints.ts';
+import { isLoopback } from '../../services/client-listener.ts';
 import { DEFAULT_CONNECT_PORT } from '../../services/default-ports.ts';
 import { BROKERS_MAX, findPortsError } from '../../start/cluster-size.ts';
-import { ALL_INTERFACES } from '../../start/docker-listener.ts';
+import type { DockerAddress } from '../../start/docker-listener.ts';
 import type { TopicSteps } from '../../start/launch.ts';
 import type { Passwords } from '../../start/security/node-security.ts';
 import type { ServiceSpec } from '../../start/services/service-spec.ts';
@@ -23,12 +25,14 @@ export async function planStart(
   const brokers = clusterSizeOf(snapshot?.cluster?.brokerCount ?? options['brokers'], ports);
   // A container also takes the file from a variable, because its command line usually belongs to another image.
   const inContainer = options['container'] === true ? environment['ODRADEK_TOPICS_FILE'] : '';
+  const docker = await dockerAddressOf(options);
   return {
     ...plainOptionsOf(options, environment),
+    docker,
     cluster: brokers === undefined ? undefined : { brokers, ports },
     from: snapshot?.broker ?? snapshot?.cluster,
     users: await usersOf(options['user'], environment),
-    services: servicesOf(options, environment),
+    services: servicesOf(options, environment, docker),
     topics: await readTopics(options['topic'], options['topics'] ?? (inContainer || undefined)),
     warnings: dataDirWarnings(options),
   };
@@ -95,12 +99,31 @@ async function usersOf(
   return passwords;
 }
 
-function servicesOf(options: OptionValues, environment: Environment): ServiceSpec[] {
-  const host = options['docker'] === undefined ? undefined : ALL_INTERFACES;
+async function dockerAddressOf(options: OptionValues): Promise<DockerAddress | undefined> {
+  const { docker, dockerBind, host = DEFAULT_HOST } = options;
+  if (docker === undefined) {
+    if (dockerBind !== undefined) throw new UserError('--docker-bind requires --docker');
+    return undefined;
+  }
+  // With `--host 0.0.0.0`, the user has already opened the broker on all interfaces.
+  const chosen = dockerBind ?? (isAnyHost(host) ? host : undefined);
+  if (chosen !== undefined) return { ...docker, bind: chosen, isExposed: !isLoopback(chosen) };
+  const { findDockerBind } = await import('./docker-bind.ts');
+  return { ...docker, bind: await findDockerBind(docker.host), isExposed: false };
+}
+
+function servicesOf(
+  options: OptionValues,
+  environment: Environment,
+  docker: DockerAddress | undefined,
+): ServiceSpec[] {
+  const hosts =
+    docker &&
+    (isAnyHost(docker.bind) ? { host: docker.bind } : { otherHosts: [DEFAULT_HOST, docker.bind] });
   // The REST proxy uses the schema registry, so it starts after the registry.
   const services = (['schemaRegistry', 'rest'] as const)
     .filter((kind) => options[kind] !== undefined)
-    .map((kind): ServiceSpec => ({ kind, host, port: options[kind], environment }));
+    .map((kind): ServiceSpec => ({ kind, ...hosts, port: options[kind], environment }));
   if (runsConnect(options)) {
     services.push({
       kind: 'connect',
@@ -123,7 +146,6 @@ function plainOptionsOf(options: OptionValues, environment: Environment): StartO
     port: options['port'] ?? options['ports']?.[0],
     defaultPort: options['defaultPort'],
     quickRestart: options['quickRestart'],
-    docker: options['docker'],
     strict: options['strict'],
     shortWaits: options['shortWaits'],
     kafkaVersion: options['kafkaVersion'],

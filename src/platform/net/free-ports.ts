@@ -1,10 +1,10 @@
 /** Checks ports, and finds free ones for servers that must know each other's ports before any of them listens. */
 
 import { createServer } from 'node:net';
-import { hostAndPortText, isAnyHost, type Listener } from '../../protocol/config/endpoints.ts';
+import { hostAndPortText, type Listener } from '../../protocol/config/endpoints.ts';
 import { listenError } from '../start-errors.ts';
 import { isTakenPortError, withLastingPort } from './lasting-ports.ts';
-import { acceptsConnections, listenOn } from './listen.ts';
+import { hasLocalServer, listenOn } from './listen.ts';
 
 export async function findFreePorts(host: string, count: number): Promise<number[]> {
   const ports: number[] = [];
@@ -16,7 +16,8 @@ export async function findFreePorts(host: string, count: number): Promise<number
 
 async function isFree(host: string, port: number): Promise<boolean> {
   const error = await tryToBind(host, port);
-  if (error === null || isTakenPortError(error)) return error === null;
+  if (error === null) return !(await hasLocalServer(host, port));
+  if (isTakenPortError(error)) return false;
   throw listenError('listeners', host, error);
 }
 
@@ -38,10 +39,7 @@ export async function checkPortFree(
   if (error !== null) throw listenError(key, scheme + hostAndPortText(host, port), error);
 }
 
-/**
- * Returns whether another server has the port, and throws a `ConfigError` for `key` if the address is unusable otherwise.
- * Binding alone does not tell: macOS and Windows allow `127.0.0.1:9092` beside another program's `*:9092`, and the reverse.
- */
+/** Returns whether another server has the port, and throws a `ConfigError` for `key` if the address is unusable otherwise. */
 export async function isPortTaken(
   key: string,
   host: string,
@@ -52,9 +50,11 @@ export async function isPortTaken(
   const error = await tryToBind(host, port);
   if (error?.code === 'EADDRINUSE') return true;
   if (error !== null) throw listenError(key, scheme + hostAndPortText(host, port), error);
-  const probed = isAnyHost(host) || host === 'localhost' ? '127.0.0.1' : host;
-  // On other addresses, a service mesh accepts connections for a server that has not started yet.
-  return ['127.0.0.1', '::1'].includes(probed) && acceptsConnections(probed, port);
+  return hasLocalServer(host, port);
+}
+
+export async function isOwnAddress(host: string): Promise<boolean> {
+  return (await tryToBind(host, 0)) === null;
 }
 
 /** Binds the address and releases it. Resolves to the error, if there is one. */

@@ -4,6 +4,7 @@
  */
 
 import { type AddressInfo, connect, type Server } from 'node:net';
+import { isAnyHost } from '../../protocol/config/endpoints.ts';
 import { setImmediate } from '../real-time.ts';
 import { isTakenPortError, withLastingPort } from './lasting-ports.ts';
 
@@ -15,6 +16,8 @@ export type BindAddress = {
   readonly backlog?: number;
   /** Whether a server on `127.0.0.1` also gets the same port on `::1`, if that is available. */
   readonly addsIpv6Loopback?: boolean;
+  /** Further IP addresses that get the same port, unless `host` already covers them. */
+  readonly otherHosts?: readonly string[] | undefined;
 };
 
 /** Windows takes about two seconds to refuse a connection. */
@@ -34,13 +37,32 @@ export function listenOn<Listening extends Server>(
   address: BindAddress,
   newServer: () => Listening,
 ): Promise<[Listening, ...Listening[]]> {
-  if (address.port !== 0 || !picksLastingPorts) return listenAt(address, newServer);
-  return withLastingPort(address.host, (port) =>
-    listenAt({ ...address, port }, newServer).catch((error: Error) => {
+  if (address.port !== 0 || !picksLastingPorts) return listenAtAll(address, newServer);
+  return withLastingPort(address.host, async (port) => {
+    if (await hasLocalServer(address.host, port)) return null;
+    return listenAtAll({ ...address, port }, newServer).catch((error: Error) => {
       if (isTakenPortError(error)) return null;
       throw error;
-    }),
-  );
+    });
+  });
+}
+
+async function listenAtAll<Listening extends Server>(
+  { otherHosts = [], ...address }: BindAddress,
+  newServer: () => Listening,
+): Promise<[Listening, ...Listening[]]> {
+  const servers = await listenAt(address, newServer);
+  const port = portOf(servers[0]);
+  try {
+    for (const host of isAnyHost(address.host) ? [] : otherHosts) {
+      if (servers.some((it) => (it.address() as AddressInfo).address === host)) continue;
+      servers.push(await listen(newServer(), { ...address, host, port }));
+    }
+  } catch (error) {
+    for (const server of servers) server.close();
+    throw error;
+  }
+  return servers;
 }
 
 async function listenAt<Listening extends Server>(
@@ -86,6 +108,16 @@ function listen<Listening extends Server>(
       resolve(server);
     });
   });
+}
+
+/**
+ * Returns whether a server on this port would share its local clients with another. Binding does not tell: macOS and Windows
+ * allow `127.0.0.1:9092` beside another program's `*:9092`, and the reverse.
+ */
+export async function hasLocalServer(host: string, port: number): Promise<boolean> {
+  const probed = isAnyHost(host) || host === 'localhost' ? '127.0.0.1' : host;
+  // On other addresses, a service mesh accepts connections for a server that has not started yet.
+  return ['127.0.0.1', '::1'].includes(probed) && acceptsConnections(probed, port);
 }
 
 /** Returns whether a server accepts connections at an address of this machine. It does not wait for a slow refusal. */

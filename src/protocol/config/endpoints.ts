@@ -195,5 +195,5 @@ export function hostAndPortText(host: string, port: number): string {
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
-/** The listener of `odradek start --docker`. Only containers can resolve its advertised host. */
+/** The listener of `odradek start --docker`. Only containers can resolve its advertised host. It also listens on 127.0.0.1. */
 export const DOCKER_LISTENER = 'ODRADEK_DOCKER';

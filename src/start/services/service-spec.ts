@@ -9,6 +9,8 @@ export type ServiceSpec = RegistrySpec | RestSpec | ConnectSpec;
 type CommonSpec = {
   /** The address to listen on. Default: the host of the client listener, but 127.0.0.1 for Connect. */
   readonly host?: string | undefined;
+  /** Further IP addresses on which a registry or a REST proxy listens. */
+  readonly otherHosts?: readonly string[] | undefined;
   /** The variables that hold Confluent's settings. Default: none. */
   readonly environment?: Environment | undefined;
   /** The listener of a registry or a REST proxy, and the registry's own user there. Default: those of the launch. */

@@ -69,6 +69,22 @@ it('a detached broker passes over a port that is in use, and one that fetch() re
   expect(await portsOf(launch(DETACH, [10_080, taken!, free!]))).toEqual([free]);
 });
 
+it.each([DETACH, 'start --memory --port 0 --json --brokers 2'])(
+  '%s passes over a port that can be bound although another server accepts its clients, as on macOS',
+  async (line) => {
+    const [shadowed, taken] = await findFreePorts('127.0.0.1', 2);
+    const server = createServer((socket) => socket.destroy()).listen(taken, '127.0.0.1');
+    onTestFinished(() => void server.close());
+    await once(server, 'listening');
+    const preloads = ['port-choice.cjs', '../../fixtures/private-ports.cjs'];
+    const program = launch(line, [shadowed!], {
+      NODE_OPTIONS: preloads.map((it) => preloading(join(import.meta.dirname, it))).join(' '),
+      REDIRECTS: JSON.stringify({ [shadowed!]: taken }),
+    });
+    expect(await portsOf(program)).not.toContain(shadowed);
+  },
+);
+
 it('another broker takes none of the ports of one that restarts', async () => {
   // The restarted process waits until this file is gone.
   const [gate, preload] = [join(directory, 'gate'), join(directory, 'gate.cjs')];

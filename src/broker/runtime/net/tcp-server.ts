@@ -8,6 +8,7 @@
  * left waiting. A listener with port 0 is bound earlier, because its port must be advertised. Clients that connect to
  * it early are held until `serve`.
  */
+
 import { createServer, type Server, type Socket } from 'node:net';
 import type { BrokerLogger } from '../../../base/logger.ts';
 import { RateLimitedWarnings } from '../../../base/rate-limited-warnings.ts';
@@ -15,6 +16,7 @@ import { hostAddress } from '../../../base/text/java-address.ts';
 import { PreAuthMemory } from '../../../platform/net/frame-splitter.ts';
 import { listenOn, portOf } from '../../../platform/net/listen.ts';
 import { nowMs } from '../../../platform/real-time.ts';
+import { DEFAULT_HOST, DOCKER_LISTENER } from '../../../protocol/config/endpoints.ts';
 import type { MemoryLimits } from '../../connections/memory-limits.ts';
 import type { TransportEvents } from '../../connections/transport.ts';
 import type { Disk } from '../../log/disk.ts';
@@ -298,7 +300,8 @@ export class TcpServer {
     const { name, host, port } = listener;
     const { backlog, unref, logger } = this.options;
     const addsIpv6Loopback = this.options.addsIpv6Loopback === true && !listener.isController;
-    const servers = await listenOn({ host, port, backlog, addsIpv6Loopback }, () =>
+    const otherHosts = name === DOCKER_LISTENER ? [DEFAULT_HOST] : [];
+    const servers = await listenOn({ host, port, backlog, addsIpv6Loopback, otherHosts }, () =>
       createServer({ noDelay: true, pauseOnConnect: true }, (socket) =>
         this.accept(socket, listener),
       ),
