@@ -6,6 +6,7 @@ import { findCause } from '../../base/error-message.ts';
 import { propertiesText } from '../../base/text/properties.ts';
 import { UserError } from '../../base/user-error.ts';
 import { NewerDataError, NodeIdError } from '../../broker/storage/storage-format.ts';
+import { restrictsAccess } from '../../containers/image/access-control.ts';
 import { isVariableName } from '../../containers/image/container-options.ts';
 import {
   type ContainerRole,
@@ -17,8 +18,8 @@ import { foreignVariableWarnings } from '../../containers/image/entry/foreign-va
 import { kafkaBroker, redpandaBroker } from '../../containers/image/image-broker.ts';
 import { findImage, REPLACES_VARIABLE } from '../../containers/image/images.ts';
 import {
+  checkKafkaVariables,
   redpandaOptions,
-  warnOfKafkaVariables,
   withRedpandaVariables,
 } from '../../containers/image/redpanda-options.ts';
 import { ROOT_LOG_LEVEL, rootLogLevel } from '../../containers/image/root-log-level.ts';
@@ -92,8 +93,7 @@ export async function runContainer(
     await runService(role, options, serviceVariables(variables));
     return;
   }
-  if (variables[INIT_SCRIPT] && configFile === undefined)
-    printWarning(`${INIT_SCRIPT} is ignored: run its commands in the container's command`);
+  if (variables[INIT_SCRIPT] && configFile === undefined) checkInitScript(variables[INIT_SCRIPT]);
   const logDir = await openRecordDirectory(process.env, (text) => printWarning(text, 'note'));
   const image = kafkaBroker(
     {
@@ -118,6 +118,13 @@ export async function runContainer(
   const level = givenFlags.includes('--log-level') ? undefined : variables[ROOT_LOG_LEVEL];
   const logLevel = rootLogLevel(level, (text) => printNote(`odradek: ${text}`)) ?? options.logLevel;
   await start({ ...startOptions, logLevel }).catch(withComposeAdvice);
+}
+
+function checkInitScript(script: string): void {
+  const advice = "run its commands in the container's command";
+  if (restrictsAccess(script))
+    throw new UserError(`${INIT_SCRIPT} has security settings, but is not run: ${advice}`);
+  printWarning(`${INIT_SCRIPT} is ignored: ${advice}`);
 }
 
 /** Under `odradek compose`, the image's tag chooses the Kafka release, and the user cannot pass options. */
@@ -185,9 +192,9 @@ function checkServiceOptions(
   { overrides = new Map() }: StartOptions,
 ): void {
   const reason = `the container's variables select the service ${role} instead of a broker`;
-  // The parent would wait forever for the addresses of a broker.
-  if (givenFlags.includes('--detach'))
-    throw new UserError(`--detach cannot be used, because ${reason}`);
+  // The parent of `--detach` would wait forever for a broker's addresses, and the others would leave the service open.
+  const refused = ['--detach', '--user', '--tls'].find((it) => givenFlags.includes(it));
+  if (refused !== undefined) throw new UserError(`${refused} cannot be used, because ${reason}`);
   // The REST proxy has no log.
   const used = ['--container', '--override', ...(role === 'rest' ? [] : ['--log-level'])];
   const ignored = [
@@ -220,7 +227,7 @@ export async function startAsRedpanda(words: readonly string[]): Promise<void> {
   const logDir = await openRecordDirectory(process.env, (text) => printWarning(text, 'note'));
   const flags = withRedpandaVariables(words, process.env, printWarning);
   const options = redpandaOptions(flags, containerFiles(logDir), hostname(), printWarning);
-  warnOfKafkaVariables(process.env, printWarning);
+  checkKafkaVariables(process.env, printWarning);
   const topics = await readTopics(undefined, process.env['ODRADEK_TOPICS_FILE'] || undefined);
   await start(
     withImage<StartOptions>(

@@ -6,6 +6,7 @@
 
 import { join } from 'node:path/posix';
 import { parseProperties, parsePropertyValue } from '../../base/text/properties.ts';
+import { UserError } from '../../base/user-error.ts';
 import { STANDARD_AUTHORIZER } from '../../broker/core/metadata/authorizer.ts';
 import type { ConfigSources, Environment } from '../../platform/config/config-sources.ts';
 import {
@@ -14,6 +15,7 @@ import {
   variableOf,
 } from '../../platform/config/environment.ts';
 import { isLoopback } from '../../services/client-listener.ts';
+import { findAccessConfig } from './access-control.ts';
 import {
   BITNAMI_FILE_VARIABLE,
   BITNAMI_TLS_VARIABLE,
@@ -270,7 +272,12 @@ function warnOfTraps(
     files.forcedLogDir !== undefined && files.list(MOUNTED_CONFIGS).includes('server.properties');
   for (const directory of isMountedTwice ? [] : UNREAD_CONFIGS) {
     if (!files.list(directory).includes('server.properties')) continue;
-    warn(`${directory}/server.properties is not read: mount it in ${MOUNTED_CONFIGS}`);
+    const path = `${directory}/server.properties`;
+    const problem = `${path} is not read: mount it in ${MOUNTED_CONFIGS}`;
+    const key = findAccessConfig(parseProperties(files.readText(path)));
+    if (key !== undefined && findAccessConfig(properties) === undefined)
+      throw new UserError(`${problem}. Without its ${key}, every client would have full access`);
+    warn(problem);
   }
   const inner = [interBrokerName(properties), 'CONTROLLER'];
   for (const listener of entriesOf(properties.get('listeners'))) {

@@ -17,6 +17,7 @@ import {
   configText,
 } from '../../protocol/config/redpanda-properties.ts';
 import { type NodeOptions, WILDCARD_ADVERTISED_HOST } from '../../start/node-properties.ts';
+import { findAccessConfig } from './access-control.ts';
 import type { ContainerFiles, Warn } from './container-files.ts';
 import { entriesOf } from './container-listeners.ts';
 import { forceLogDir, readStoredIds, warnOfUnusedVolumes } from './data-volumes.ts';
@@ -43,6 +44,12 @@ const VARIABLE_BY_FLAG: ReadonlyMap<string, string> = new Map([
   ['pandaproxy-addr', 'REDPANDA_PANDAPROXY_ADDRESS'],
 ]);
 
+/** Includes the former name of `log_retention_ms`, which Redpanda still accepts. */
+const CONFIG_BY_NAME: ReadonlyMap<string, string> = new Map([
+  ['delete_retention_ms', 'log.retention.ms'],
+  ...CONFIG_BY_PROPERTY,
+]);
+
 type Yaml = { readonly parse: (text: string) => unknown };
 type Address = HostAndPort & { readonly name: string };
 
@@ -56,6 +63,10 @@ export type RedpandaOptions = {
 /** The settings that describe a node in redpanda.yaml, as opposed to cluster properties. */
 const NODE_SETTING =
   /^(?:data_directory|node_id|seed_servers|admin|rpc_server|kafka_api(?:_tls)?|advertised_\w+)$/;
+
+/** Matches a `--set` that turns on TLS, authentication or authorization, also within a table or a list. */
+const ENABLES_SECURITY =
+  /(?:sasl|auth|(?<!disable_)tls).*(?:true|\b(?:y|yes|on)\b|sasl|basic|mtls)/is;
 
 /**
  * Returns the options for the arguments of `rpk redpanda start`. Only a caller that protects the HTTP ports as
@@ -74,7 +85,7 @@ export function redpandaOptions(
   const cluster = readYaml(CLUSTER_FILE, files);
   const node = tableOf(config['redpanda']);
   const sets = given.filter(([name]) => name === 'set').map(([, text]) => text);
-  if (!servesSecurity) refuseUnsupported(config, cluster);
+  if (!servesSecurity) refuseUnsupported(config, cluster, sets);
   const listeners = addressesOf('kafka-addr', flags, node['kafka_api'], 9092);
   const isAdvertised =
     flags.has('advertise-kafka-addr') || node['advertised_kafka_api'] !== undefined;
@@ -92,7 +103,7 @@ export function redpandaOptions(
     ['odradek.admin.listener', adminListener(node['admin'])],
   ]);
   properties.set('auto.create.topics.enable', 'true');
-  for (const [property, key] of CONFIG_BY_PROPERTY) {
+  for (const [property, key] of CONFIG_BY_NAME) {
     const value = cluster[property] ?? node[property];
     if (value !== undefined && value !== null) setProperty(properties, key, String(value), warn);
   }
@@ -142,10 +153,7 @@ function readSecurity(
   for (const [name = '', text = ''] of sets.map((it) => it.split(/=(.*)/s))) {
     const key = name.replace(/^redpanda\./, '');
     if (SECURITY_SETTING.test(key)) redpanda[key] = (loadPackage('yaml') as Yaml).parse(text);
-    else if (
-      /(?:sasl|auth|tls).*(?:true|\b(?:y|yes|on)\b|sasl|basic|mtls)/is.test(`${name}=${text}`)
-    )
-      throw refuse(name);
+    else if (ENABLES_SECURITY.test(`${name}=${text}`)) throw refuse(name);
   }
   // The other tables configure clients.
   const servers = {
@@ -164,17 +172,22 @@ function readSecurity(
   return undefined;
 }
 
-/** Warns about `KAFKA_*` configs, which a user may have added to secure the broker. */
-export function warnOfKafkaVariables(environment: Environment, warn: Warn): void {
+/** Warns about `KAFKA_*` configs, and throws for those that a user has added to secure the broker. */
+export function checkKafkaVariables(environment: Environment, warn: Warn): void {
   const names = Object.entries(environment)
     .filter(([name, value]) => propertiesFromEnvironment({ [name]: value }).size > 0)
     .filter(([name, value]) => !isNonConfigVariable(name, value!))
     .map(([name]) => name);
   if (names.length === 0) return;
-  warn(
-    `redpanda start ignores ${names.join(', ')}, and every client has full access. ` +
-      'To configure the broker with KAFKA_* variables, remove that command',
+  const advice = 'To configure the broker with KAFKA_* variables, remove that command';
+  const securing = names.find(
+    (name) =>
+      name === 'KAFKA_CLIENT_USERS' ||
+      findAccessConfig(propertiesFromEnvironment({ [name]: environment[name] })) !== undefined,
   );
+  if (securing !== undefined)
+    throw new UserError(`redpanda start cannot apply the security setting ${securing}. ${advice}`);
+  warn(`redpanda start ignores ${names.join(', ')}. ${advice}`);
 }
 
 function warnOfIgnoredProperties(given: Table, warn: Warn): void {
@@ -182,7 +195,7 @@ function warnOfIgnoredProperties(given: Table, warn: Warn): void {
   const defaults = ['superusers=', 'kafka_enable_authorization=false'];
   const names = Object.keys(given).filter((it) => !defaults.includes(`${it}=${given[it]}`));
   const ignored = names.filter(
-    (it) => !CONFIG_BY_PROPERTY.has(it) && !ALWAYS_ON.test(it) && !NODE_SETTING.test(it),
+    (it) => !CONFIG_BY_NAME.has(it) && !ALWAYS_ON.test(it) && !NODE_SETTING.test(it),
   );
   if (ignored.length === 0) return;
   warn(`these properties in Redpanda's files are ignored: ${ignored.join(', ')}`);
@@ -192,12 +205,10 @@ function warnOfIgnoredProperties(given: Table, warn: Warn): void {
 function applySet(properties: Map<string, string>, text: string, warn: Warn): void {
   const [name = '', value = ''] = text.split(/=(.*)/s);
   const property = name.replace(/^redpanda\./, '');
-  const key = CONFIG_BY_PROPERTY.get(property);
+  const key = CONFIG_BY_NAME.get(property);
   if (key !== undefined && value !== 'null') setProperty(properties, key, value, warn);
-  else if (!ALWAYS_ON.test(property)) {
-    const isSecurity = /sasl|auth|tls/.test(property);
-    warn(`--set ${name} is ignored${isSecurity ? ': every client has full access' : ''}`);
-  }
+  else if (!ALWAYS_ON.test(property) && !(SECURITY_SETTING.test(property) && value === 'false'))
+    warn(`--set ${name} is ignored`);
 }
 
 /** Sets the equivalent of a cluster property, unless Kafka has no such value. */
@@ -277,7 +288,7 @@ function securitySettings(value: unknown): string[] {
 }
 
 /** Throws for Redpanda's security settings. Ignoring them would admit clients that Redpanda refuses. */
-function refuseUnsupported(config: Table, cluster: Table): void {
+function refuseUnsupported(config: Table, cluster: Table, sets: readonly string[]): void {
   const refuse = (what: string): UserError => {
     const instead = "remove that command, and use the KAFKA_* variables of Apache Kafka's image";
     return new UserError(`${what} is not supported by rpk redpanda start: ${instead}`);
@@ -285,6 +296,8 @@ function refuseUnsupported(config: Table, cluster: Table): void {
   const node = tableOf(config['redpanda']);
   for (const [table, api] of [
     [node, 'kafka_api'],
+    [node, 'admin_api'],
+    [node, 'rpc_server'],
     [tableOf(config['schema_registry']), 'schema_registry_api'],
     [tableOf(config['pandaproxy']), 'pandaproxy_api'],
   ] as const) {
@@ -293,9 +306,11 @@ function refuseUnsupported(config: Table, cluster: Table): void {
     if (listOf(table[`${api}_tls`]).some(({ enabled }) => isOn(enabled)))
       throw refuse(`${api}_tls`);
   }
-  for (const key of ['kafka_enable_authorization', 'enable_sasl']) {
+  for (const key of ['kafka_enable_authorization', 'enable_sasl', 'admin_api_require_auth']) {
     if (isOn(cluster[key] ?? node[key])) throw refuse(key);
   }
+  const set = sets.find((it) => ENABLES_SECURITY.test(it));
+  if (set !== undefined) throw refuse(`the security setting in --set ${set.split('=')[0]}`);
 }
 
 function addressesOf(

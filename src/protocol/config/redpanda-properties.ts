@@ -24,6 +24,7 @@ export type ClusterProperties = { readonly [property: string]: string | number |
 
 /** Returns the text of a property's value in the equivalent config. */
 export function configText(key: string, value: string): string {
+  if (key === 'log.cleanup.policy' && value === 'none') return '';
   return key === 'compression.type' && value === 'none' ? 'uncompressed' : value;
 }
 

@@ -34,6 +34,13 @@ export type StandaloneSettings<Behavior> = {
   readonly behavior: Behavior;
 };
 
+/** The settings that install Confluent's security plug-ins, among other extensions. */
+const PLUGIN_SETTINGS = [
+  'resource.extension.class',
+  'schema.registry.resource.extension.class',
+  'kafka.rest.resource.extension.class',
+  'rest.servlet.initializor.classes',
+];
 const KEY_STORE = /^ssl\.(?:keystore\.|key\.password$)/;
 
 /**
@@ -96,6 +103,14 @@ export function rejectUnsupportedSecurity(properties: ServiceProperties): void {
   properties.rejectUnless('authentication.method', 'none', users);
   properties.rejectUnless('ssl.client.authentication', 'none', users);
   properties.rejectUnless('ssl.client.auth', 'false', users);
+  for (const name of PLUGIN_SETTINGS) {
+    properties.rejectIf(name, /secur|auth/i, users);
+  }
+}
+
+/** Throws if a service in the broker's process would serve plain HTTP although its settings ask for HTTPS. */
+export function rejectIgnoredHttps(properties: ServiceProperties): void {
+  properties.rejectIf('listeners', /^https:/i, "in the broker's process, HTTPS needs --tls");
 }
 
 /** Returns the CORS settings. Returns undefined, which disables CORS, unless `access.control.allow.origin` is set. */

@@ -147,6 +147,13 @@ export class ServiceProperties {
     });
   }
 
+  /** Like `rejectUnless`, for a setting of which only some values concern security. The others still cause a warning. */
+  rejectIf(name: string, pattern: RegExp, advice: string): void {
+    const entry = this.entries.get(name);
+    if (entry !== undefined && pattern.test(entry.value))
+      throw new UserError(`${entry.origin} is not supported with this value: ${advice}`);
+  }
+
   /** Returns the names of the environment variables among the settings that have been read. */
   appliedVariables(): string[] {
     return [...this.entries]

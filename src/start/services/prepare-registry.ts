@@ -3,11 +3,13 @@ import {
   readRegistryBehavior,
   registryProperties,
 } from '../../schema-registry/start/registry-properties.ts';
+import { rejectIgnoredHttps } from '../../services/settings/server-properties.ts';
 import type { PreparedService, RegistrySpec } from './service-spec.ts';
 
 export function prepareRegistry({
   kind,
   host,
+  otherHosts,
   port,
   access,
   environment = {},
@@ -20,8 +22,16 @@ export function prepareRegistry({
     port,
     variables: properties.appliedVariables(),
     async start({ embedding, login, restoreCount, warn }) {
+      if (!embedding.certificate) rejectIgnoredHttps(properties);
       for (const warning of properties.embeddedWarnings(host !== undefined)) warn(warning);
-      const options = { ...embedding, epoch: restoreCount, host, port, listener: access?.listener };
+      const options = {
+        ...embedding,
+        epoch: restoreCount,
+        host,
+        otherHosts,
+        port,
+        listener: access?.listener,
+      };
       return { kind, ...(await startEmbeddedRegistry(options, access?.login ?? login, behavior)) };
     },
   };

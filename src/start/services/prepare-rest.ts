@@ -1,10 +1,12 @@
 import { startEmbeddedRest } from '../../rest/start/embedded-rest.ts';
 import { readRestBehavior, restProperties } from '../../rest/start/rest-properties.ts';
+import { rejectIgnoredHttps } from '../../services/settings/server-properties.ts';
 import type { PreparedService, RestSpec } from './service-spec.ts';
 
 export function prepareRest({
   kind,
   host,
+  otherHosts,
   port,
   access,
   environment = {},
@@ -17,8 +19,16 @@ export function prepareRest({
     port,
     variables: properties.appliedVariables(),
     async start({ embedding, registryUrl, restoreCount, warn }) {
+      if (!embedding.certificate) rejectIgnoredHttps(properties);
       for (const warning of properties.embeddedWarnings(host !== undefined)) warn(warning);
-      const options = { ...embedding, epoch: restoreCount, host, port, listener: access?.listener };
+      const options = {
+        ...embedding,
+        epoch: restoreCount,
+        host,
+        otherHosts,
+        port,
+        listener: access?.listener,
+      };
       const { url, unref, close } = await startEmbeddedRest(options, registryUrl, behavior);
       return { kind, url, unref, close };
     },

@@ -35,8 +35,8 @@ const OPTIONS: readonly (readonly [args: string, decisions: string, fact: RegExp
   ['--topics topics.json',               '++++ ++ +ww xx +xx +', /topics: . 'bills'/],
   ['--config other.properties',          '++++ ++ ++w xx +xx +', /num.partitions=5/],
   ['--brokers 3',                        '++++ ++ xxx xx +xx +', /nodes: 3/],
-  ['--user alice:secret',                '++++ ++ xxw xx +xx +', /user_alice/],
-  ['--tls',                              '++++ ++ xxw xx +xx +', /^listeners=SSL:/m],
+  ['--user alice:secret',                '++++ ++ xxx xx +xx +', /user_alice/],
+  ['--tls',                              '++++ ++ xxx xx +xx +', /^listeners=SSL:/m],
   ['--override num.partitions=7',        '++++ ++ ++w ++ +++ +', /num.partitions(=|' => ')7/],
   ['--strict',                           '++++ ++ ++w ++ +++ +', /strict(=|: )true/],
   ['--short-waits',                      '++++ ++ ++w ++ +++ +', /short.?waits(=|: )true/i],
@@ -52,7 +52,8 @@ const OPTIONS: readonly (readonly [args: string, decisions: string, fact: RegExp
   ['--detach',                           '++++ ++ +xx ++ ... .', /detached: true/],
   ['--fresh',                            '++++ ++ xxx ++ ... .', /fresh: true/],
   ['--yes --fresh',                      '++++ ++ xxx ++ ... .', /yes: true/],
-  ['--docker 39092',                     '++++ ++ xxx xx ... .', /host.docker.internal:39092/],
+  ['--docker 39092 --docker-bind ::1',   '++++ ++ xxx xx ... .', /host.docker.internal:39092/],
+  ['--docker-bind 127.0.0.3 --docker',   '++++ ++ xxx xx ... .', /DOCKER:..127.0.0.3:29092/],
   ['--with-parent',                      '+++x ++ +ww ++ ... .', /withParent: true/],
   ['--with-stdin',                       '+++x ++ +ww ++ ... .', /withStdin: true/],
   // All modes share the code that prints the addresses, which runs later.
@@ -178,7 +179,10 @@ describe('overrides', () => {
   const OWN = '--strict --short-waits --kafka-version 3.8 --data-dir other';
   const cases: readonly (readonly [Mode, string])[] = [
     ...ALL_MODES.filter((it) => !omitted.includes(it)).map((it) => [it, ''] as const),
-    ['plain', `${OWN} --admin-port 19644 --console --registry http://r:1 --docker`],
+    [
+      'plain',
+      `${OWN} --admin-port 19644 --console --registry http://r:1 --docker --docker-bind 127.0.0.1`,
+    ],
     ['children', OWN],
     ['container', OWN],
     ['compose', OWN],

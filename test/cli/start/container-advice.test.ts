@@ -22,3 +22,9 @@ it.each([
   const words = ['start', '--container', '--data-dir', dataDir, option];
   await expect(runCommand(words)).rejects.toThrow(advice);
 });
+
+it('a container refuses a CUSTOM_INIT_SCRIPT with security settings, which it does not run', async () => {
+  const script = 'CUSTOM_INIT_SCRIPT=echo ssl.client.auth=required >> config/server.properties';
+  const words = ['start', '--container', '--print-config', '--memory', script];
+  await expect(runCommand(words)).rejects.toThrow('has security settings');
+});

@@ -194,6 +194,11 @@ describe('CUSTOM_INIT_SCRIPT', () => {
     expect([addresses, config.int('num.partitions')]).toEqual([{ 9092: 'kafka:9092' }, 2]);
     expect(warnings).toEqual([expect.stringContaining(`CUSTOM_INIT_SCRIPT, because ${reason}`)]);
   });
+
+  it('a broker does not start without a CUSTOM_INIT_SCRIPT that has security settings', async () => {
+    const script = APPEND.replace('num.partitions=7', 'ssl.client.auth=required');
+    await expect(withScript(`${script}; apk add curl`)).rejects.toThrow('has security settings');
+  });
 });
 
 describe('the arguments of run', () => {

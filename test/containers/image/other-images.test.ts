@@ -65,6 +65,17 @@ describe('Bitnami', () => {
     expect(translate({}, files).warnings).toContain('server.properties is not read');
   });
 
+  it('an unread server.properties fails startup only if it alone restricts access', () => {
+    const withFile = (text: string, variables: Variables = {}) =>
+      translate(variables, { '/bitnami/kafka/config/server.properties': text }).warnings;
+    const authorizer = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
+    const secured = `authorizer.class.name=${authorizer}`;
+    expect(() => withFile(secured)).toThrow('Without its authorizer.class.name');
+    expect(withFile(secured, { KAFKA_AUTHORIZER_CLASS_NAME: authorizer })).toContain('not read');
+    const usual = `#${secured}\nlistener.security.protocol.map=SSL:SSL,SASL_SSL:SASL_SSL`;
+    expect(withFile(usual)).toContain('not read');
+  });
+
   it('under odradek compose, it causes the warning unless it is also mounted where it is read', () => {
     const files = { '/bitnami/kafka/config/server.properties': '' };
     const warningsWith = (others: Variables) =>

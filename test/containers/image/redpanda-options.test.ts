@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { KafkaConfig } from '../../../src/broker/core/config/kafka-config.ts';
 import {
+  checkKafkaVariables,
   redpandaOptions,
-  warnOfKafkaVariables,
 } from '../../../src/containers/image/redpanda-options.ts';
 import { nodeProperties } from '../../../src/start/node-properties.ts';
 import { filesOf } from './fake-container.ts';
@@ -83,6 +83,17 @@ schema_registry:
     ['--node-id 1 --seeds a:33145', '', 'cannot join a:33145'],
     ['', 'redpanda: { kafka_api: [{ authentication_method: sasl }] }', 'authentication_method is'],
     ['', 'redpanda: { kafka_api_tls: [{ enabled: true }] }', 'kafka_api_tls is not supported'],
+    ['', 'redpanda: { admin_api_require_auth: true }', 'admin_api_require_auth is not supported'],
+    ['', 'redpanda: { admin_api_tls: [{ enabled: true }] }', 'admin_api_tls is not supported'],
+    ['', 'redpanda: { rpc_server_tls: { enabled: true } }', 'rpc_server_tls is not supported'],
+    ...[
+      'redpanda.enable_sasl=true',
+      'kafka_enable_authorization=yes',
+      'redpanda.admin_api_require_auth=true',
+      'redpanda.kafka_api[0].authentication_method=sasl',
+      'redpanda.kafka_api_tls=[{"enabled":true}]',
+      'pandaproxy.pandaproxy_api=[{"authentication_method":"http_basic"}]',
+    ].map((it) => [`--set ${it}`, '', `--set ${it.split('=')[0]} is not supported`]),
     ['', 'redpanda: [', `${CONFIG}: `],
   ])('rpk redpanda start rejects %s %s', (words, file, message) => {
     expect(() => read(words, { [CONFIG]: file })).toThrow(message);
@@ -103,19 +114,25 @@ it("rpk redpanda start applies Redpanda's log defaults", () => {
 });
 
 it('rpk redpanda start applies the properties of --set that it knows, and warns about the others', () => {
-  const sets = ['default_topic_partitions=3', 'enable_idempotence=true', 'enable_sasl=true'];
+  const sets = [
+    'default_topic_partitions=3',
+    'enable_idempotence=true',
+    'enable_sasl=false',
+    'cloud_storage_disable_tls=true',
+  ];
   const { config, warnings } = read(sets.map((it) => `--set redpanda.${it}`).join(' '));
   expect(config.int('num.partitions')).toBe(3);
-  expect(warnings).toEqual(['--set redpanda.enable_sasl is ignored: every client has full access']);
+  expect(warnings).toEqual(['--set redpanda.cloud_storage_disable_tls is ignored']);
 });
 
 it('rpk redpanda start runs with values of properties that Kafka does not have', () => {
   const { config, warnings } = read(
-    '--set redpanda.log_compression_type=none --set redpanda.log_cleanup_policy=none',
+    '--set redpanda.log_compression_type=none --set redpanda.log_cleanup_policy=none --set redpanda.delete_retention_ms=-1 --set redpanda.log_segment_ms=soon',
   );
   expect(config.text('compression.type')).toBe('uncompressed');
-  expect(config.text('log.cleanup.policy')).toBe('delete');
-  expect(warnings).toEqual([expect.stringMatching(/ignored: .*none.*log\.cleanup\.policy/)]);
+  expect(config.list('log.cleanup.policy')).toEqual([]);
+  expect(config.text('log.retention.ms')).toBe('-1');
+  expect(warnings).toEqual([expect.stringMatching(/ignored: .*soon.*log\.roll\.ms/)]);
 });
 
 it('rpk redpanda start warns about the cluster properties in its files that it ignores', () => {
@@ -131,12 +148,19 @@ it('rpk redpanda start warns about the cluster properties in its files that it i
 it('rpk redpanda start warns that it does not read the variables of a Kafka broker', () => {
   const warnings: string[] = [];
   const others = { KAFKA_HOME: '/opt/kafka', KAFKA_PORT: 'tcp://10.0.0.1:9092', PATH: '/bin' };
-  warnOfKafkaVariables(others, (it) => warnings.push(it));
+  checkKafkaVariables(others, (it) => warnings.push(it));
   expect(warnings).toEqual([]);
-  warnOfKafkaVariables({ ...others, KAFKA_CLIENT_USERS: 'shop' }, (it) => warnings.push(it));
-  expect(warnings).toEqual([
-    expect.stringMatching(/^redpanda start ignores KAFKA_CLIENT_USERS, and every client has full/),
-  ]);
+  checkKafkaVariables({ ...others, KAFKA_NUM_PARTITIONS: '3' }, (it) => warnings.push(it));
+  expect(warnings).toEqual([expect.stringMatching(/^redpanda start ignores KAFKA_NUM_PARTITIONS/)]);
+});
+
+it.each([
+  ['KAFKA_CLIENT_USERS', 'shop'],
+  ['KAFKA_AUTHORIZER_CLASS_NAME', 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'],
+  ['KAFKA_LISTENERS', 'SASL_PLAINTEXT://:9092'],
+  ['KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP', 'INNER:PLAINTEXT,OUTER:SASL_SSL'],
+])('rpk redpanda start fails on the security setting %s', (name, value) => {
+  expect(() => checkKafkaVariables({ [name]: value }, () => {})).toThrow(name);
 });
 
 describe('several Redpanda nodes', () => {

@@ -4,6 +4,7 @@
  */
 import { parseProperties } from '../../../base/text/properties.ts';
 import { RefusalError } from '../../../interpreter/errors.ts';
+import { restrictsAccess } from '../../image/access-control.ts';
 import type { Warn } from '../../image/container-files.ts';
 import { INIT_SCRIPT } from '../../image/wurstmeister-variables.ts';
 import type { ServerCall } from '../../shell/machine.ts';
@@ -15,7 +16,7 @@ const CONFIG_FILE = `${KAFKA_HOME}/config/server.properties`;
 
 /**
  * Runs the script in `process`, and returns the call with the configs that the script has appended. A script that fails only
- * causes a warning, because most of them prepare a JVM or edit files that do not exist here.
+ * causes a warning, because most of them prepare a JVM or edit files that do not exist here. With security settings, it is refused.
  */
 export async function afterInitScript(
   call: ServerCall,
@@ -34,6 +35,8 @@ export async function afterInitScript(
     return { ...call, overrides: new Map([...appended, ...(call.overrides ?? [])]) };
   } catch (error) {
     if (!(error instanceof RefusalError)) throw error;
+    if (restrictsAccess(script))
+      throw new RefusalError(`its ${INIT_SCRIPT} has security settings, and ${error.message}`);
     warn(
       `the broker starts without the configs and the remaining steps of ${INIT_SCRIPT}, because ${error.message}`,
     );
