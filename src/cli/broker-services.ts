@@ -20,13 +20,16 @@ import {
   DEFAULT_CONNECT_PORT,
   DEFAULT_REGISTRY_PORT,
 } from '../services/default-ports.ts';
+import { type BrokerEntry, readBrokerEntries } from '../start/project/broker-entries.ts';
 import { type ConnectionOptions, clientOptions, findBootstrapServers } from './client-options.ts';
 import {
   DEFAULT_BOOTSTRAP_SERVERS,
   findProjectBroker,
   isBrokerAmbiguous,
+  projectBrokers,
 } from './default-broker.ts';
 import { printNote } from './output.ts';
+import { compareClusters } from './service-cluster.ts';
 
 const SERVICES = {
   schemaRegistryUrl: { title: 'schema registry', flag: '--registry', port: DEFAULT_REGISTRY_PORT },
@@ -48,29 +51,71 @@ type Choice = { readonly url: string | null; readonly doubt: string | null };
 
 export type Lookup = { readonly timeoutMs?: number; readonly isQuiet?: boolean };
 
-/** Returns the URL of a service that no option or variable names. If it has to guess, it says so on standard error. */
+/**
+ * Returns the URL of a service that no option or variable names. If it has to guess, it says so on standard error.
+ *
+ * @throws {UserError} If the only candidate may serve another cluster.
+ */
 export async function findServiceUrl(
   name: ServiceName,
   options: ConnectionOptions,
-  lookup: Lookup = {},
+  { timeoutMs = TIMEOUT_MS, isQuiet = false }: Lookup = {},
 ): Promise<string> {
   const { title, flag, port } = SERVICES[name];
-  const choice = await askForServices(options, lookup.timeoutMs).then(
-    (found) => chooseUrl(name, found, options.user !== undefined),
-    (error: unknown): Choice => {
-      // A service can be used without access to its brokers, but a broker that `-b` names must not be passed over.
-      if (!(error instanceof UserError) || options.bootstrapServer !== undefined) throw error;
-      // The testing commands have no credentials for a broker, but a project records its admin server.
-      const isOfProject = name === 'adminUrl' && findBootstrapServers(process.env) === undefined;
-      const recorded = isOfProject && !isBrokerAmbiguous() ? findProjectBroker()?.adminUrl : null;
-      if (recorded) return { url: recorded, doubt: null };
-      return { url: null, doubt: `no broker could be asked for its ${title} (${error.message})` };
-    },
-  );
+  const found = await askForServices(options, timeoutMs).catch((error: unknown) => {
+    // A service can be used without access to its brokers, but a broker that `-b` names must not be passed over.
+    if (!(error instanceof UserError) || options.bootstrapServer !== undefined) throw error;
+    return error;
+  });
+  const choice =
+    found instanceof UserError
+      ? chooseWithoutBroker(name, options, found)
+      : chooseUrl(name, found, options.user !== undefined);
   const url = choice.url ?? `http://127.0.0.1:${port}`;
-  if (choice.doubt !== null && !lookup.isQuiet)
+  if (choice.doubt === null) return url;
+  const refusal = (reason: string): UserError =>
+    new UserError(`${choice.doubt}, and ${url} ${reason}: name the ${title} with ${flag}`);
+  const owner = choice.url === null ? findOtherOwner(name) : undefined;
+  if (owner !== undefined) throw refusal(`belongs to the broker in ${owner.directory}`);
+  if (!(found instanceof UserError)) {
+    if (name === 'adminUrl') throw refusal("may be another broker's");
+    const verdict = await compareClusters(name, url, options, brokerCaFile(options), timeoutMs);
+    if (verdict === 'same') return url;
+    if (verdict === 'other') throw refusal('serves another cluster');
+    // Redpanda's registry does not name its cluster, and its broker does not name its services.
+    if (verdict === 'unknown' && found.services !== null)
+      throw refusal('does not say which cluster it serves');
+  }
+  if (!isQuiet)
     printNote(`odradek: using ${url}, but ${choice.doubt}: name the right one with ${flag}`);
   return url;
+}
+
+/** Takes the service from what the project's brokers have recorded, which needs no credentials. */
+function chooseWithoutBroker(
+  name: ServiceName,
+  { commandConfig }: ConnectionOptions,
+  error: UserError,
+): Choice {
+  const { title, flag } = SERVICES[name];
+  const doubt = `no broker could be asked for its ${title} (${error.message})`;
+  const isNamed = (commandConfig ?? findBootstrapServers(process.env)) !== undefined;
+  if (isNamed || projectBrokers().length === 0) return { url: null, doubt };
+  const brokers = isBrokerAmbiguous() ? projectBrokers() : [findProjectBroker()!];
+  const urls = brokers.flatMap((it) => it[name] ?? []);
+  const url = urls.length === 1 ? urls[0] : urls.find((it) => hasDefaultPort(name, it));
+  if (url === undefined) throw new UserError(`${doubt}: name it with ${flag}`);
+  return { url, doubt: null };
+}
+
+/** Returns the broker of another directory that runs the service on its default port. */
+export function findOtherOwner(name: ServiceName): BrokerEntry | undefined {
+  const isOwn = ({ pid }: BrokerEntry): boolean => projectBrokers().some((it) => it.pid === pid);
+  return readBrokerEntries().find((it) => !isOwn(it) && hasDefaultPort(name, it[name]));
+}
+
+function hasDefaultPort(name: ServiceName, url: string | null | undefined): boolean {
+  return new RegExp(`//(?:127\\.0\\.0\\.1|localhost):${SERVICES[name].port}$`).test(url ?? '');
 }
 
 /** Returns the PEM file that the command trusts for its broker. The broker's services have the same certificate. */

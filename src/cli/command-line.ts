@@ -54,5 +54,5 @@ async function useProjectDefaults(command: Command): Promise<void> {
     !has('--memory') && ['--bootstrap-server', '--admin', '--registry', '--url'].some(has);
   if (!connects || command.getOptionValue('bootstrapServer') !== undefined) return;
   const { surveyProject } = await import('./default-broker.ts');
-  await surveyProject();
+  surveyProject();
 }

@@ -9,7 +9,8 @@ import { shareServiceThreads } from './service-threads.ts';
 
 process.exitCode = undefined;
 const cwd = vi.spyOn(process, 'cwd').mockReturnValue('/no-project');
-await surveyProject().finally(() => cwd.mockRestore());
+surveyProject();
+cwd.mockRestore();
 shareServiceThreads();
 
 for (const name of ['mock', 'doMock', 'resetModules'] as const) {

@@ -155,7 +155,7 @@ function configSetsOf(command: string, given: Given): ConfigSet[] {
 
 function ofCluster(...kinds: readonly NameKind[]): Values {
   return async (given) => {
-    await surveyProject(true);
+    surveyProject();
     const options = {
       bootstrapServer: given.get('--bootstrap-server') ?? given.get('-b'),
       commandConfig: given.get('--command-config'),
@@ -171,7 +171,7 @@ function ofCluster(...kinds: readonly NameKind[]): Values {
 }
 
 async function subjects(given: Given): Promise<string[]> {
-  await surveyProject(true);
+  surveyProject();
   const { findRegistry } = await import('../schemas/registry-client.ts');
   const options = {
     bootstrapServer: given.get('--bootstrap-server') ?? given.get('-b'),

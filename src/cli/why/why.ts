@@ -6,7 +6,12 @@ import { withoutRepeats } from '../../broker/core/why/findings.ts';
 import { formatCount } from '../../broker/core/why/formatting.ts';
 import { UnavailableError } from '../../client/kafka-error.ts';
 import { localWord, pathWord } from '../../platform/process/shell-word.ts';
-import { askForServices, type BrokerServices, chooseUrl } from '../broker-services.ts';
+import {
+  askForServices,
+  type BrokerServices,
+  chooseUrl,
+  findOtherOwner,
+} from '../broker-services.ts';
 import { type ConnectionOptions, findBootstrapServers } from '../client-options.ts';
 import { findProjectBroker, isBrokerAmbiguous } from '../default-broker.ts';
 import { printJson, printLine, printNote } from '../output.ts';
@@ -65,6 +70,8 @@ async function ask(name: string | undefined, options: WhyOptions): Promise<WhyAn
     const { url, doubt } = chooseUrl('adminUrl', found, options.user !== undefined);
     return askFirst(doubt === null ? url : null);
   }
+  const isForeign = (): boolean => isBrokerAmbiguous() || findOtherOwner('adminUrl') !== undefined;
+  if (!isAdminGiven && isForeign()) return askBrokers(name, options);
   try {
     const answer = await askAdminServers(name, options.admin, options.user);
     if (!isAdminGiven)

@@ -14,6 +14,8 @@ export type BrokerEntry = {
   readonly directory: string;
   readonly bootstrapServers: string;
   readonly adminUrl: string | null;
+  readonly schemaRegistryUrl?: string | undefined;
+  readonly connectUrl?: string | undefined;
   readonly caFile?: string | undefined;
   readonly loopbackPorts?: Announcement['loopbackPorts'];
   readonly dockerBootstrapServers?: string | undefined;
@@ -24,6 +26,8 @@ export function addBrokerEntry({
   pid,
   brokers,
   adminUrl,
+  schemaRegistryUrl,
+  connectUrl,
   caFile,
   loopbackPorts,
   dockerBootstrapServers,
@@ -34,6 +38,8 @@ export function addBrokerEntry({
       directory: process.cwd(),
       bootstrapServers: bootstrapServersOf(brokers),
       adminUrl,
+      schemaRegistryUrl,
+      connectUrl,
       caFile,
       loopbackPorts,
       dockerBootstrapServers,

@@ -1,12 +1,12 @@
 /** A day's commands in a project's folders. Each test has its own temporary directory, and so its own brokers. */
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { get } from 'node:http';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer as createHttpServer, get } from 'node:http';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterEach, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
+import { afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { startBroker } from '../../../src/index.ts';
 import { freePort, freePorts } from '../../support/free-port.js';
 import { waitUntil } from '../../support/progress.ts';
@@ -63,7 +63,7 @@ beforeEach(async () => {
   subfolder = join(root, 'src');
   for (const it of [subfolder, join(root, '.git')]) mkdirSync(it, { recursive: true });
   const closed = await freePort();
-  redirects = { 9092: closed!, 9644: closed!, 8081: closed! };
+  redirects = { 9092: closed!, 9644: closed!, 8081: closed!, 8083: closed! };
 });
 afterEach(async () => {
   await killAll();
@@ -250,7 +250,7 @@ it('the command that startup suggests quotes a path with a space', async () => {
   expect(stdout).toContain(`--tls-ca ${quote}${join(directory, 'odradek-data', 'ca.pem')}${quote}`);
 });
 
-it("a client command uses the project's broker, or says that it uses the one on 9092", async () => {
+it("a client command uses the project's broker, also beside another on 9092", async () => {
   const port = await freePort();
   const args = ['start', '--memory', `--port=${port}`, '--topic=ours'];
   await new Odradek(args, { cwd: root, env: environment() }).serving();
@@ -262,11 +262,11 @@ it("a client command uses the project's broker, or says that it uses the one on 
   const other = await startBroker({ port: 0, memory: true });
   onTestFinished(() => other.stop());
   redirects[9092] = other.listeners[0]!.port;
-  const ofOther = { code: 0, stdout: expect.not.stringContaining('ours') };
-  expect(await odradek('topics list --json')).toEqual({
-    ...ofOther,
-    stderr: `odradek: using the broker on 127.0.0.1:9092, not this project's: for that one, pass -b 127.0.0.1:${port}\n`,
-  });
+  await odradek(`topics create ours -b ${other.bootstrapServers}`);
+  expect(await odradek('topics delete ours')).toMatchObject({ code: 0, stderr: '' });
+  expect((await odradek('topics list')).stdout).not.toContain('ours');
+  const ofOther = { code: 0, stdout: expect.stringContaining('ours') };
+  expect(await odradek('topics list', temporary)).toEqual({ ...ofOther, stderr: '' });
   const named = { KAFKA_BOOTSTRAP_SERVERS: other.bootstrapServers };
   expect(await odradek('topics list --json', subfolder, named)).toEqual({ ...ofOther, stderr: '' });
 });
@@ -328,10 +328,12 @@ it('one error names every taken port with its option, including one that could s
   expect(existsSync(join(subfolder, 'odradek-data'))).toBe(false);
 });
 
-it('--docker gives clients on the host and in containers an address each, and says what it exposes', async () => {
+it('--docker gives clients on the host and in containers an address each, and says what --docker-bind exposes', async () => {
   const [port, docker, registry] = await freePorts(3);
   expect(
-    await detach(`--memory --port ${port} --docker ${docker} --schema-registry ${registry}`),
+    await detach(
+      `--memory --port ${port} --docker ${docker} --docker-bind 0.0.0.0 --schema-registry ${registry}`,
+    ),
   ).toMatchObject({
     bootstrapServers: `127.0.0.1:${port}`,
     dockerBootstrapServers: `host.docker.internal:${docker}`,
@@ -358,7 +360,7 @@ it.each(['--port PORT', '--port 0', '--port 0 --brokers 2 --testing'])(
   async (options) => {
     redirects = { ...redirects, 9092: await freePort(), 9093: await freePort() };
     const ports = options.replace('PORT', String(await freePort()));
-    await detach(`--memory --topic orders ${ports} --docker kafka:9092`, {
+    await detach(`--memory --topic orders ${ports} --docker kafka:9092 --docker-bind 127.0.0.1`, {
       REDIRECTS_SERVERS: 'true',
     });
     // Unlike the bootstrap request, this command connects to the advertised addresses.
@@ -371,15 +373,89 @@ it("why needs no password for the admin server of the project's broker", async (
   expect(await odradek('why')).toMatchObject({ code: 0, stderr: '' });
 });
 
-it('the commands of a service keep its default port in a project with several brokers', async () => {
-  const first = await detach('--port 0 --memory --testing --admin-port 0 --schema-registry 0');
+it('a project with several brokers needs a choice of the broker, but not of its only service', async () => {
+  const other = await startBroker({ port: 0, memory: true });
+  onTestFinished(() => other.stop());
+  redirects[9092] = other.listeners[0]!.port;
+  await detach('--port 0 --memory --testing --admin-port 0 --schema-registry 0');
   await detach('--port 0 --memory');
-  redirects[9644] = Number(new URL(first.adminUrl).port);
-  redirects[8081] = Number(new URL(first.schemaRegistryUrl).port);
-  for (const line of ['schemas list', 'testing faults list', 'why']) {
-    const stderr = expect.stringContaining('no broker could be asked');
-    expect(await odradek(line)).toMatchObject({ code: 0, stderr });
+  for (const line of ['schemas list', 'testing faults list'])
+    expect(await odradek(line)).toMatchObject({ code: 0, stderr: '' });
+  for (const line of ['topics list', 'connectors list', 'why']) {
+    const stderr = expect.stringContaining('this project has several brokers');
+    expect(await odradek(line)).toMatchObject({ code: 1, stderr });
   }
+});
+
+describe("a service's default port", () => {
+  const portOf = (url: string | null) => Number(new URL(url!).port);
+  const refusal = (text: string) => ({
+    code: 1,
+    stdout: '',
+    stderr: expect.stringContaining(text),
+  });
+
+  it("is refused if it leads to another cluster's service", async () => {
+    await using other = await startBroker({
+      port: 0,
+      adminPort: 0,
+      schemaRegistry: true,
+      connect: true,
+    });
+    redirects[8081] = portOf(other.schemaRegistryUrl);
+    redirects[8083] = portOf(other.connectUrl);
+    redirects[9644] = portOf(other.adminUrl);
+    await detach('--port 0 --memory');
+    expect(await odradek('schemas list')).toEqual(
+      refusal('8081 serves another cluster: name the schema registry with --registry'),
+    );
+    expect(await odradek('connectors list')).toEqual(refusal('8083 serves another cluster'));
+    expect(await odradek('testing faults list')).toEqual(refusal("9644 may be another broker's"));
+    expect(await odradek('schemas list --registry 127.0.0.1:8081')).toMatchObject({
+      code: 0,
+      stderr: '',
+    });
+  });
+
+  it('is refused if its server does not name a cluster', async () => {
+    const server = createHttpServer((_, response) => response.end('[]')).listen(0, '127.0.0.1');
+    onTestFinished(() => void server.close());
+    await once(server, 'listening');
+    redirects[8081] = (server.address() as AddressInfo).port;
+    await detach('--port 0 --memory');
+    expect(await odradek('schemas list')).toEqual(refusal('does not say which cluster it serves'));
+  });
+
+  it("is refused without a broker if another project's broker has it", async () => {
+    redirects = { ...redirects, 8081: await freePort(), 9644: await freePort() };
+    // The redirection would show in the addresses that the broker records.
+    const { pid } = await detach(
+      '--port 0 --memory --testing --admin-port 9644 --schema-registry',
+      {
+        REDIRECTS_SERVERS: 'true',
+      },
+    );
+    const [folder] = readdirSync(temporary).filter((it) => it.startsWith('odradek-brokers'));
+    const entry = join(temporary, folder!, `${pid}.json`);
+    let text = readFileSync(entry, 'utf8');
+    for (const port of [8081, 9644]) text = text.replace(`:${redirects[port]}"`, `:${port}"`);
+    writeFileSync(entry, text);
+    for (const line of ['schemas list', 'testing faults list'])
+      expect(await odradek(line, temporary)).toEqual(refusal('belongs to the broker in'));
+    expect(await odradek('why', temporary)).toEqual(refusal('127.0.0.1:9092'));
+  });
+
+  it("is used in silence if it leads to a standalone registry of the project's broker", async () => {
+    await detach('--port 0 --memory --topic empty');
+    expect(await odradek('consume empty --schema -x')).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining('using http://127.0.0.1:8081, but the broker at'),
+    });
+    redirects[8081] = await freePort();
+    const args = ['schema-registry', '--port', String(redirects[8081])];
+    await new Odradek(args, { cwd: root, env: environment() }).printed(/registry on http/);
+    expect(await odradek('schemas list')).toEqual({ code: 0, stdout: 'no schemas\n', stderr: '' });
+  });
 });
 
 it('rpk cluster health asks the named admin server in a project with several brokers', async () => {

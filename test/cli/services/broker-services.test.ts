@@ -76,14 +76,8 @@ it("the testing commands use their broker's admin server", async () => {
   expect(await run('testing faults list --json', broker).finally(() => broker.stop())).toBe('[]\n');
 });
 
-it('a command says so if its broker names no registry, and fails if -b is down', async () => {
+it('a command for a service fails if -b is down', async () => {
   const broker = await startBroker({ port: 0 });
-  const address = { bootstrapServers: broker.bootstrapServers };
-  await run('topics create empty', address);
-  // Without a record, no request goes to the default port.
-  const output = await run('consume empty --schema -x', address).finally(() => broker.stop());
-  expect(output).toContain(
-    `using http://127.0.0.1:8081, but the broker at ${address.bootstrapServers} names no schema registry`,
-  );
-  await expect(run('schemas list', address)).rejects.toThrow(address.bootstrapServers);
+  await broker.stop();
+  await expect(run('schemas list', broker)).rejects.toThrow(broker.bootstrapServers);
 });
