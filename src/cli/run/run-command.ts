@@ -72,7 +72,7 @@ export function addRun(program: Command): Command {
   });
 }
 
-/** npm's `odradek.ps1` does not receive the first unquoted `--`, so an option such as `--compose` takes the command as its value. */
+/** npm's `odradek.ps1` loses the first unquoted `--`, so an option such as `--compose` takes the command as its value. */
 function explainDroppedSeparator(run: Command): void {
   const { argv } = process;
   const takesWord = run.options.some(

@@ -64,7 +64,7 @@ async function findEngineBind(): Promise<string> {
   throw unreachable(`the daemon's bridge, ${gateway}, is outside this machine or container`);
 }
 
-/** Also works for a user who needs `sudo` to ask the daemon. Node's `networkInterfaces` omits a bridge that has no container yet. */
+/** Needs no access to the daemon, which may require `sudo`. Node's `networkInterfaces` omits a bridge without containers. */
 async function findBridge(name: string = 'docker0'): Promise<string> {
   const links = await jsonOf<readonly Link[]>('ip', '-json', '-4', 'address', 'show', name);
   const address = links?.[0]?.addr_info?.[0]?.local;

@@ -1,4 +1,4 @@
-/** Recognizes the Kafka configs that restrict access, so that a container fails instead of ignoring them and admitting everyone. */
+/** Recognizes the Kafka configs that restrict access, so that a container fails instead of ignoring them. */
 
 const PROTOCOL = '(?:SSL|SASL_PLAINTEXT|SASL_SSL)';
 const ACCESS_CONTROL = new RegExp(

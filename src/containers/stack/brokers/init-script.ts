@@ -16,7 +16,8 @@ const CONFIG_FILE = `${KAFKA_HOME}/config/server.properties`;
 
 /**
  * Runs the script in `process`, and returns the call with the configs that the script has appended. A script that fails only
- * causes a warning, because most of them prepare a JVM or edit files that do not exist here. With security settings, it is refused.
+ * causes a warning, because most of them prepare a JVM or edit files that do not exist here.
+ * One with security settings is refused.
  */
 export async function afterInitScript(
   call: ServerCall,
