@@ -35,6 +35,8 @@ const VIEW_BYTES = 96;
 const SHORT_STRING_BYTES = 24;
 
 export const EMPTY_BYTES: Buffer = Buffer.alloc(0);
+const TWO_POW_63 = 2 ** 63;
+const LAST_BELOW_TWO_POW_63 = 2 ** 63 - 1024;
 const TWO_POW_32 = 0x1_0000_0000;
 
 export function allocationBudgetBytes(frameSizeBytes: number): number {
@@ -117,11 +119,13 @@ export class WireReader {
 
   /**
    * Reads an int64 as a number. A value beyond 2^53 is rounded to the nearest double; valid offsets never get that
-   * large. Use `ExactWireReader` for opaque values that need all 64 bits.
+   * large. Only `Long.MAX_VALUE` becomes 2^63. Use `ExactWireReader` for opaque values that need all 64 bits.
    */
   int64(): number {
     const position = this.take(8);
-    return this.view.getInt32(position) * TWO_POW_32 + this.view.getUint32(position + 4);
+    const low = this.view.getUint32(position + 4);
+    const value = this.view.getInt32(position) * TWO_POW_32 + low;
+    return value < TWO_POW_63 || low === 0xffffffff ? value : LAST_BELOW_TWO_POW_63;
   }
 
   float64(): number {

@@ -123,10 +123,16 @@ export type OffsetToCommit = {
   readonly expireTimestampMs: number | null;
 };
 
+/** Returns whether an int64 of a request is stored as it was sent. The codec reads only `Long.MAX_VALUE` as 2^63. */
+export function isExactOffset(offset: number): boolean {
+  return Number.isSafeInteger(offset) || offset === 2 ** 63;
+}
+
 export function commitPartition(d: Decision, commit: OffsetToCommit): ErrorCode {
   const { groupId, topic, topicId, partition, producer, expireTimestampMs } = commit;
   assert(hasGroup(d, groupId), 'a committed offset belongs to a group');
   if (hasLongMetadata(d, partition)) return ErrorCode.OFFSET_METADATA_TOO_LARGE;
+  if (!isExactOffset(partition.committedOffset)) return ErrorCode.INVALID_COMMIT_OFFSET_SIZE;
   const { commitTimestamp = -1 } = partition;
   d.out.records.push({
     kind: 'offsetCommit',

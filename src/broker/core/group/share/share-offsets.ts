@@ -17,6 +17,7 @@ import { hasGroup } from '../group-kinds.ts';
 import type { Decision } from '../group-state.ts';
 import { emptyTargetRecord } from '../modern/modern-epochs.ts';
 import { groupNotFound, type Refusal, refusal } from '../modern/refusal.ts';
+import { isExactOffset } from '../offsets.ts';
 import type {
   ShareAlterOffsetsCommand,
   ShareDeleteOffsetsCommand,
@@ -28,6 +29,10 @@ import { bumpShareEpoch } from './share-epochs.ts';
 import { startDeleting, startInitializing } from './share-states.ts';
 import { emitShare, openShareWorkingState } from './share-working-state.ts';
 
+const INEXACT_OFFSET = {
+  errorCode: ErrorCode.INVALID_COMMIT_OFFSET_SIZE,
+  errorMessage: 'The start offset must be less than 2^53.',
+};
 const UNKNOWN_PARTITION = {
   errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
   errorMessage: 'This server does not host this topic-partition.',
@@ -59,6 +64,7 @@ export function alterShareOffsets(d: Decision, command: ShareAlterOffsetsCommand
     const results = partitions.map(({ partitionIndex, startOffset }) => {
       const isKnown = partitionIndex >= 0 && partitionIndex < (topic?.partitionCount ?? 0);
       if (!isKnown) return { partitionIndex, ...UNKNOWN_PARTITION };
+      if (!isExactOffset(startOffset)) return { partitionIndex, ...INEXACT_OFFSET };
       toInitialize.push({ topicId, partition: partitionIndex, startOffset });
       const entry = topics.get(topicId) ?? { topicName, partitions: [] };
       entry.partitions.push(partitionIndex);
