@@ -136,7 +136,7 @@ export async function askForServices(
   const asking = client.connectionToAny().then(async (connection) => {
     const reached = parseBootstrapServers(connection.address)[0]!;
     if (!connection.supportsApi(describeDiagnostics)) return { reached, services: null };
-    const { errorCode, page } = await connection.request(describeDiagnostics, SERVICES_PAGE);
+    const { errorCode, page } = await client.request(describeDiagnostics, SERVICES_PAGE);
     return {
       reached,
       services:

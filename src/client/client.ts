@@ -18,7 +18,9 @@ import type { MetadataResponse, MetadataResponseTopic } from '../protocol/genera
 import { metadata } from '../protocol/generated/metadata.ts';
 import { apiVersions } from './apis.ts';
 import { Connection } from './connection.ts';
+import { repeatAfter } from './controller-requests.ts';
 import {
+  ConnectionClosedError,
   checkResponse,
   KafkaError,
   LostBrokerError,
@@ -131,8 +133,23 @@ export class Client {
     message: Request,
   ): Promise<Response> {
     const isOfControllers = this.endpointType === EndpointType.CONTROLLER;
-    const connection = await (isOfControllers ? this.activeController() : this.connectionToAny());
-    return connection.request(api, message);
+    const connect = (): Promise<Connection> =>
+      isOfControllers ? this.activeController() : this.connectionToAny();
+    const connection = await connect();
+    try {
+      return await connection.request(api, message);
+    } catch (error) {
+      if (!(error instanceof ConnectionClosedError) || api.key === metadata.key) throw error;
+      // If the listener requires authentication, this request fails too, and its error says so.
+      if (error.mayNeedAuthentication && !isOfControllers) await this.rejectIfClosed();
+      return repeatAfter(error, api, this, async () => (await connect()).request(api, message));
+    }
+  }
+
+  private async rejectIfClosed(): Promise<void> {
+    await this.fetchMetadata([]).catch((error: unknown) => {
+      if (error instanceof ConnectionClosedError) throw error;
+    });
   }
 
   async requestFrom<Request, Response>(

@@ -18,9 +18,20 @@ import { WireReader } from '../protocol/wire-reader.ts';
 import { WireWriter } from '../protocol/wire-writer.ts';
 import { apiVersions } from './apis.ts';
 import { errorText } from './error-text.ts';
-import { KafkaError, RefusedError, UnavailableError, UnreachableError } from './kafka-error.ts';
+import {
+  ConnectionClosedError,
+  KafkaError,
+  RefusedError,
+  UnavailableError,
+  UnreachableError,
+} from './kafka-error.ts';
 import { apiVersionsRequest } from './request-builders.ts';
 
+/** The requests that a node answers at once, from its own metadata. */
+const IMMEDIATE: ReadonlySet<number | undefined> = new Set([
+  ApiKey.Metadata,
+  ApiKey.DescribeCluster,
+]);
 const CONNECT_TIMEOUT_MS = 10_000;
 /** `request.timeout.ms` of Kafka's clients. */
 const RESPONSE_TIMEOUT_MS = 30_000;
@@ -57,6 +68,7 @@ const PLAIN_DIAL: Dial = {
 type PendingRequest = {
   readonly correlationId: number;
   /** How long the broker may send nothing while this response is due. */
+  readonly apiKey: number;
   readonly timeoutMs: number;
   readonly read: (frame: Buffer) => void;
   readonly fail: (error: Error) => void;
@@ -125,12 +137,20 @@ export class Connection {
       if (socket.writableLength > 0) this.giveUp(this.answerTimeoutMs);
     });
     socket.on('error', (error) => this.onFailure(error));
-    socket.on('close', () => {
-      // Before authentication, a broker answers ApiVersions and closes the connection on any other request.
-      const why =
-        this.responseCount > 1 ? '' : ': it may require TLS (--tls-ca) or authentication (--user)';
-      this.onFailure(new UnavailableError(`${address} closed the connection${why}`));
-    });
+    socket.on('close', () => this.onFailure(this.closedError()));
+  }
+
+  private closedError(): ConnectionClosedError {
+    // A TLS listener responds to no plaintext request. Before authentication, a listener responds only to ApiVersions,
+    // but other causes can close the connection of a request that the node does not answer at once.
+    const isAfterVersions = this.responseCount === 1;
+    const isSuspect =
+      this.responseCount === 0 || (isAfterVersions && IMMEDIATE.has(this.waiting[0]?.apiKey));
+    const why = isSuspect ? ': it may require TLS (--tls-ca) or authentication (--user)' : '';
+    return new ConnectionClosedError(
+      `${this.address} closed the connection${why}`,
+      isAfterVersions,
+    );
   }
 
   /** Sets how long the broker may send nothing while the response to a later request is due. */
@@ -240,7 +260,7 @@ export class Connection {
       const chunks = this.encode(api, version, message, correlationId);
       const timeoutMs = this.timeoutOfMs(api.key, message);
       if (this.waiting.length === 0) this.silentMs = 0;
-      this.waiting.push({ correlationId, timeoutMs, read, fail: reject });
+      this.waiting.push({ correlationId, apiKey: api.key, timeoutMs, read, fail: reject });
       if (this.timeoutCheck === null) this.scheduleTimeoutCheck();
       this.write(chunks);
     });

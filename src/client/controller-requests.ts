@@ -3,7 +3,7 @@
  * as the controller before it has responded, and the request may or may not have taken effect.
  */
 import { ApiKey } from '../protocol/api-keys.ts';
-import { ConnectionClosedError, UnavailableError, UnreachableError } from './kafka-error.ts';
+import { type ConnectionClosedError, UnavailableError, UnreachableError } from './kafka-error.ts';
 import { RETRY_BACKOFF_MS, RetryBudget, retryWhile } from './retries.ts';
 
 /** These requests describe the cluster or name the state that it should have, so a repetition does no harm. */

@@ -33,6 +33,17 @@ export class UnavailableError extends KafkaError {
   }
 }
 
+/** The peer has closed a connection. */
+export class ConnectionClosedError extends UnavailableError {
+  /** Whether the peer had responded only to ApiVersions, as a listener does for a client that has not authenticated. */
+  readonly mayNeedAuthentication: boolean;
+
+  constructor(message: string, mayNeedAuthentication: boolean) {
+    super(message);
+    this.mayNeedAuthentication = mayNeedAuthentication;
+  }
+}
+
 /** A socket could not be opened. */
 export class UnreachableError extends UnavailableError {
   private readonly address: string;
