@@ -10,6 +10,7 @@ import { type CreateTopicsRequest, createTopics } from '../protocol/generated/cr
 import type { KnownConsumers } from './coordinators/groups/early-fetches.ts';
 import type { StateSeenByClients } from './core/controller/bump-after-restore.ts';
 import type { GroupEvent } from './core/group/group-command.ts';
+import type { LateWritesByLog } from './log/state/skipped-time.ts';
 import { NO_TICKET } from './node/response-queue.ts';
 import type { Parts } from './parts.ts';
 
@@ -52,6 +53,10 @@ export type Intervention =
    * committed offsets, so that retention does not expire data while it is in a snapshot.
    */
   | { readonly kind: 'standStill'; readonly standstills: readonly SnapshotPeriod[] }
+  /** Sets how far a test has moved the clock ahead, and with `lateWrites` what an earlier broker instance knew. */
+  | { readonly kind: 'skipTime'; readonly skippedMs: number; readonly lateWrites?: LateWritesByLog }
+  /** Repeats retention and compaction until the records that the logs have now need neither. */
+  | { readonly kind: 'catchUpLogs' }
   /** Fires all group timers, such as session timeouts, that are due by `atMs`. */
   | { readonly kind: 'expireSessions'; readonly atMs: number; readonly wallMs: number }
   /** Creates topics as this node itself, whatever its listeners require. The response goes to `ownTopicCreations`. */
@@ -123,6 +128,12 @@ export function intervene(broker: Parts, intervention: Intervention): void {
     case 'standStill':
       logs.setSnapshotPeriods(intervention.standstills);
       groups.standStill(intervention.standstills);
+      return;
+    case 'skipTime':
+      logs.store.skippedTime.set(intervention.skippedMs, intervention.lateWrites);
+      return;
+    case 'catchUpLogs':
+      logs.housekeeping.beginCatchUp(nowMs);
       return;
     case 'expireSessions':
       expireSessions(broker, intervention.atMs, intervention.wallMs);

@@ -23,6 +23,8 @@ const STEP_MS = 25;
 export class Deadline {
   /** Resolves after the deadline has won a race. */
   readonly abandoned: Promise<void>;
+  /** What the work waits for, if it can tell. The timeout error names it. */
+  state: string | null = null;
   private onAbandoned: () => void = () => {};
   private readonly atMs: number;
   /** The remaining grace period. It starts to run at the deadline. */

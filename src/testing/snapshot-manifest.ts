@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { SnapshotPeriod } from '../base/data-age.ts';
 import { storedText } from '../base/text/decode-text.ts';
+import type { LateWritesByLog } from '../broker/log/state/skipped-time.ts';
 import { MANIFEST_FILE, RECORD_FILE, type SnapshotFile } from '../broker/storage/saved-snapshot.ts';
 
 export type SavedFile = SnapshotFile & {
@@ -16,6 +17,8 @@ export type SavedFile = SnapshotFile & {
 export type SnapshotAge = {
   readonly takenAtMs: number;
   readonly standstills: readonly SnapshotPeriod[];
+  /** The records that clients wrote after the test had skipped time. */
+  readonly lateWrites?: LateWritesByLog;
 };
 
 export type SnapshotManifest = Partial<SnapshotAge> & { readonly files: readonly SnapshotFile[] };

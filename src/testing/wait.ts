@@ -75,7 +75,7 @@ export async function withinTimeout<Result>(
   const result = await deadline.race(work(deadline)).catch((error: unknown) => {
     throw error instanceof NotReadyError ? waitError(wanted, timeoutMs, error.message) : error;
   });
-  if (result === TIMED_OUT) throw waitError(wanted, timeoutMs, NO_RESPONSE);
+  if (result === TIMED_OUT) throw waitError(wanted, timeoutMs, deadline.state ?? NO_RESPONSE);
   return result;
 }
 

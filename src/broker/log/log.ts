@@ -5,6 +5,7 @@
  * A log whose directory is offline returns KAFKA_STORAGE_ERROR and no longer changes.
  */
 
+import { ageMs } from '../../base/data-age.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import {
   baseOffset,
@@ -308,6 +309,15 @@ export class Log extends LogState {
     restartAfterRemote(this, state, wallMs);
   }
 
+  /** Returns the age of a segment's newest record, without the time that a test has skipped or spent in a snapshot. */
+  ageMs(segment: Segment, wallMs: number): number {
+    const { baseOffset: start, retentionTimestamp } = segment;
+    const { segments, store } = this;
+    const end = segments.at(segments.floorIndex(start) + 1)?.baseOffset ?? this.logEndOffset;
+    const newestMs = store.skippedTime.newestMs(this, start, end, retentionTimestamp);
+    return ageMs(newestMs, wallMs, store.snapshotPeriods);
+  }
+
   /** Requests a flush of everything appended so far. `flushedEndOffset` advances when it completes. */
   requestFlush(): void {
     this.flush.request(this.logEndOffset);
@@ -358,8 +368,15 @@ export class Log extends LogState {
    * timestamp from disk; an I/O error there takes the log directory offline.
    */
   private shouldRoll(active: Segment, info: LogAppendInfo, wallMs: number): boolean {
-    const { sizeBytes, maxTimestamp: timestamp, lastOffset: last } = info;
+    const { sizeBytes, lastOffset: last } = info;
+    const { skippedTime } = this.store;
     try {
+      let timestamp = info.maxTimestamp;
+      if (skippedTime.skippedMs > 0 && active.sizeBytes > 0) {
+        const first = active.firstBatchTimestamp;
+        const shiftMs = skippedTime.batchMs(this, active.baseOffset, first) - first;
+        timestamp = skippedTime.onBrokerClock(timestamp, wallMs) - shiftMs;
+      }
       return active.shouldRoll(this.config, sizeBytes, timestamp, last, wallMs);
     } catch (error) {
       this.store.fail(this.logDirectory, `reading ${active.file.path}`, error);
@@ -371,7 +388,9 @@ export class Log extends LogState {
     if (batches.length === 0) return;
     const endOffset = info.lastOffset + 1;
     const segment = this.segments.active;
-    segment.onModified(this.store.wallMs);
+    const { skippedTime, wallMs } = this.store;
+    segment.onModified(wallMs);
+    skippedTime.onAppend(this, segment, info.firstOffset, info.maxTimestamp, wallMs);
     const position = segment.sizeBytes;
     const base = segment.baseOffset;
     const entry = this.store.tail.append(batches, info.firstOffset, endOffset, base, position);

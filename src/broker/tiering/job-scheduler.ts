@@ -80,6 +80,12 @@ export class JobScheduler {
     return false;
   }
 
+  /** Whether a pass is due, or logs wait for their job to start. */
+  get hasQueued(): boolean {
+    const { queues, checking, nextPassAtMs } = this;
+    return nextPassAtMs === 0 || queues.upload.size + queues.deletion.size + checking.size > 0;
+  }
+
   passNow(): void {
     this.nextPassAtMs = 0;
   }
@@ -202,8 +208,16 @@ export class JobScheduler {
       localOnlyBytes: localOnlySegments(log)
         .filter(({ baseOffset }) => baseOffset >= log.uploadedEndOffset)
         .reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),
-      isExpired: (timestamp) =>
-        retentionMs >= 0 && ageMs(timestamp, wallMs, log.store.snapshotPeriods) > retentionMs,
+      isExpired: (timestamp, segment) => {
+        const { skippedTime, snapshotPeriods } = log.store;
+        const newestMs = skippedTime.newestMs(
+          log,
+          segment.startOffset,
+          segment.endOffset,
+          timestamp,
+        );
+        return retentionMs >= 0 && ageMs(newestMs, wallMs, snapshotPeriods) > retentionMs;
+      },
     });
     if (cleanupDelete && startOffset > log.logStartOffset) {
       logger.info('deleting remote segments due to retention', {

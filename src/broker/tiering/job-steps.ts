@@ -3,7 +3,6 @@
  * has succeeded. The metadata topic therefore lists every object that may exist, and calls a segment readable only while
  * all of its objects do.
  */
-import { ageMs } from '../../base/data-age.ts';
 import { randomUuid } from '../../base/uuid.ts';
 import { epochsBetween } from '../core/tiering/lineage.ts';
 import {
@@ -77,7 +76,7 @@ function hasLagged(log: Log, index: number, wallMs: number): boolean {
   let isOld = false;
   // Reading a segment's timestamp may load its time index.
   store.attempt(log.logDirectory, `reading ${log.directory}`, () => {
-    const age = ageMs(segments.at(index)!.retentionTimestamp, wallMs, store.snapshotPeriods);
+    const age = log.ageMs(segments.at(index)!, wallMs);
     isOld = lagMs > 0 && (age < 0 || age >= lagMs);
   });
   if (isOld || lagBytes < 0) return isOld;

@@ -51,6 +51,7 @@ const READER_IDLE_MS = 5000;
 const CREATE_RETRY_MS = 1000;
 
 export class RemoteLogManager implements RemoteTier {
+  doneJobCount = 0;
   /** Always false: requests for remote records wait for their metadata. */
   readonly isLoading: boolean = false;
   private readonly host: TierHost;
@@ -121,6 +122,19 @@ export class RemoteLogManager implements RemoteTier {
     return (
       this.topic.partitionCount > 0 && (this.verifier?.isDone === false || !this.recovery.isDone)
     );
+  }
+
+  get hasLogs(): boolean {
+    return this.replicas.size > 0;
+  }
+
+  get hasDueJobs(): boolean {
+    const { jobs, scheduler } = this;
+    if (!this.hasLogs) return false;
+    const isLoading = [...this.replicas.values()].some(
+      (it) => scheduler.ledLog(it) !== null && !this.metadata.isLoaded(it),
+    );
+    return isLoading || scheduler.hasQueued || jobs.count('upload') + jobs.count('deletion') > 0;
   }
 
   get holdsRequests(): boolean {
@@ -291,7 +305,10 @@ export class RemoteLogManager implements RemoteTier {
     const { jobs, metadata, scheduler, claim } = this;
     jobs.advance();
     for (const { kind, remote, isSuccessful } of jobs.takeEnded()) {
-      if (isSuccessful) scheduler.enqueue(kind, remote);
+      if (isSuccessful) {
+        scheduler.enqueue(kind, remote);
+        this.doneJobCount++;
+      }
       metadata.changed.add(remote);
     }
     for (const remote of metadata.changed) this.onSegmentsChanged(remote);

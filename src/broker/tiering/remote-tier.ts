@@ -86,6 +86,12 @@ export interface RemoteTier extends Coordinator, RemoteSearcher {
   readonly isVerifying: boolean;
   /** Whether requests should stay queued for a moment, because tiered partitions would have to reject them. */
   readonly holdsRequests: boolean;
+  /** Whether this broker has a replica of a tiered partition. */
+  readonly hasLogs: boolean;
+  /** Whether uploads or deletions are running or queued. */
+  readonly hasDueJobs: boolean;
+  /** The uploads and deletions that have succeeded. */
+  readonly doneJobCount: number;
   /** Handles the object store's completions, and returns whether there were any. */
   takeCompletions(): boolean;
   onOutcome(tag: TierTag, outcome: PeerOutcome<unknown>): void;

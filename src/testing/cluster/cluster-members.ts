@@ -61,7 +61,10 @@ class MemberProcess extends TestProcess {
   prepare(snapshot: MemorySnapshot): () => void {
     const disk: MemoryDisk = this.memoryDisk();
     const content = snapshot.diskFor(this.config);
-    return () => disk.takeContentOf(content);
+    return () => {
+      disk.takeContentOf(content);
+      this.nextLateWrites = snapshot.age.lateWrites ?? {};
+    };
   }
 
   /** Frees the disk's memory, even if the test still references the cluster. */
@@ -108,6 +111,7 @@ export class ClusterMembers implements ClockTarget {
       this.network,
     );
     process.standstills = this.standstills;
+    process.nextLateWrites = this.lives.get(process.nodeId)?.lateWrites ?? null;
     this.lives.set(process.nodeId, process);
     if (this.first !== null && this.brokers.length === 0) {
       process.prepare(this.first.of(process.nodeId))();
@@ -227,9 +231,9 @@ export class ClusterMembers implements ClockTarget {
     for (const life of this.running()) life.expireSessions(durationMs);
   }
 
-  async followClock(): Promise<void> {
+  async followClock(timeoutMs: number): Promise<void> {
     const running = this.running();
-    if (running.length > 0) await followClock(running);
+    if (running.length > 0) await followClock(running, timeoutMs);
   }
 
   /**

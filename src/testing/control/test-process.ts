@@ -6,6 +6,7 @@
 import type { SnapshotPeriod } from '../../base/data-age.ts';
 import type { Broker } from '../../broker/broker.ts';
 import type { StateSeenByClients } from '../../broker/core/controller/bump-after-restore.ts';
+import type { LateWritesByLog } from '../../broker/log/state/skipped-time.ts';
 import { BrokerProcess, type BrokerProcessOptions } from '../../broker/runtime/broker-process.ts';
 import { MemoryDisk } from '../../broker/runtime/disk/memory-disk.ts';
 import { MemorySnapshot, onlyLogDir } from '../snapshot.ts';
@@ -13,6 +14,7 @@ import type { SnapshotAge } from '../snapshot-manifest.ts';
 import { type ClockFollower, followClock, untilIdle } from '../time/follow-clock.ts';
 import { TestClock } from '../time/test-clock.ts';
 import type { ClockTarget } from '../time/time.ts';
+import { waitError } from '../wait.ts';
 
 /**
  * How long a restore waits for in-flight requests. Requests that wait for a rebalance or for records are completed
@@ -38,6 +40,8 @@ export class TestProcess extends BrokerProcess implements ClockFollower, ClockTa
    * The time ranges between taking a snapshot and restoring it. Retention does not count them towards the data's age.
    */
   standstills: readonly SnapshotPeriod[];
+  /** The late writes with which the next broker instance starts. Null for those of the current one. */
+  nextLateWrites: LateWritesByLog | null;
   /**
    * Holds the startup error of the broker instance that is replacing the current one, so that its failure does not end
    * the process. Null while no replacement is starting.
@@ -54,6 +58,7 @@ export class TestProcess extends BrokerProcess implements ClockFollower, ClockTa
     this.tickCount = 0;
     this.restoreCount = 0;
     this.standstills = options.from?.pausesUntil(clock.nowMs()) ?? [];
+    this.nextLateWrites = options.from?.age.lateWrites ?? null;
     this.trial = null;
     this.endedBy = null;
     this.closed.catch((error: Error) => {
@@ -114,8 +119,9 @@ export class TestProcess extends BrokerProcess implements ClockFollower, ClockTa
     before.beginStop();
     await this.until(() => before.isDrained, DRAIN_TIMEOUT_MS);
     const present = disk.fork();
-    const { standstills } = this;
+    const { standstills, lateWrites } = this;
     try {
+      this.nextLateWrites = snapshot.age.lateWrites ?? {};
       this.standstills = snapshot.pausesUntil(this.wallMs());
       await this.replaceBrokerWith(content);
       await this.advanceEpochsAndIds(stateSeenByClientsOf(before));
@@ -130,6 +136,7 @@ export class TestProcess extends BrokerProcess implements ClockFollower, ClockTa
       // The restore failed: roll back to the previous state. If the rollback fails too, the broker reports its own
       // error.
       this.standstills = standstills;
+      this.nextLateWrites = lateWrites;
       await this.replaceBrokerWith(present).catch(() => {});
       throw error;
     } finally {
@@ -174,7 +181,7 @@ export class TestProcess extends BrokerProcess implements ClockFollower, ClockTa
    */
   async forgetMembers(): Promise<void> {
     const { groups } = this.broker!;
-    await this.until(() => !groups.isLoading, READY_TIMEOUT_MS);
+    await this.require('the groups to be loaded', () => !groups.isLoading);
     this.expireSessions(LONGEST_SESSION_MS);
     // Wait only for the session expirations. This does not run retention: expired records stay until the next retention
     // check, or until the test advances the clock.
@@ -189,16 +196,24 @@ export class TestProcess extends BrokerProcess implements ClockFollower, ClockTa
     this.loop!.wake();
   }
 
-  get isInPass(): boolean {
-    return this.broker?.logs.housekeeping.isBusy === true;
+  get isAlive(): boolean {
+    return this.broker !== null && !this.isStopping && this.endedBy === null;
   }
 
-  followClock(): Promise<void> {
-    return followClock([this]);
+  get lateWrites(): LateWritesByLog {
+    return this.nextLateWrites ?? this.broker?.logs.store.skippedTime.save() ?? {};
+  }
+
+  async followClock(timeoutMs: number): Promise<void> {
+    await followClock([this], timeoutMs);
+    this.checkServing();
   }
 
   onClockSet(): void {
-    this.broker!.intervene({ kind: 'followClock', wallMs: this.wallMs() });
+    const broker = this.broker!;
+    broker.intervene({ kind: 'skipTime', skippedMs: this.clock.skippedMs });
+    broker.intervene({ kind: 'followClock', wallMs: this.wallMs() });
+    broker.intervene({ kind: 'catchUpLogs' });
     this.loop!.wake();
   }
 
@@ -228,7 +243,15 @@ export class TestProcess extends BrokerProcess implements ClockFollower, ClockTa
     broker.intervene({ kind: 'goAbove', remembered });
     const endOffset = broker.quorum.nextOffset;
     this.loop!.wake();
-    await this.until(() => broker.image.metadataOffset >= endOffset - 1, READY_TIMEOUT_MS);
+    const isApplied = (): boolean => broker.image.metadataOffset >= endOffset - 1;
+    await this.require('the new leader epochs to be committed', isApplied);
+  }
+
+  /** Waits for a condition, and throws a `WaitError` if a broker that still runs has not met it in time. */
+  private async require(wanted: string, condition: () => boolean): Promise<void> {
+    await this.until(condition, READY_TIMEOUT_MS);
+    if (this.isAlive && !condition())
+      throw waitError(wanted, READY_TIMEOUT_MS, `broker ${this.config.nodeId} is stuck`);
   }
 
   /** Throws with the reason if the broker has stopped or failed. */
@@ -242,12 +265,16 @@ export class TestProcess extends BrokerProcess implements ClockFollower, ClockTa
    * the data has spent in earlier snapshots.
    */
   protected age(): SnapshotAge {
-    return { takenAtMs: this.wallMs(), standstills: this.standstills };
+    const { standstills, lateWrites } = this;
+    const hasLateWrites = Object.keys(lateWrites).length > 0;
+    return { takenAtMs: this.wallMs(), standstills, ...(hasLateWrites && { lateWrites }) };
   }
 
   protected override newBroker(): Broker {
     const broker = super.newBroker();
-    const { standstills } = this;
+    const { standstills, lateWrites } = this;
+    this.nextLateWrites = null;
+    broker.intervene({ kind: 'skipTime', skippedMs: this.clock.skippedMs, lateWrites });
     if (standstills.length > 0) broker.intervene({ kind: 'standStill', standstills });
     return broker;
   }

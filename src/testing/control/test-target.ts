@@ -75,7 +75,7 @@ export function newTestTarget(
       return view();
     },
     nodeClient: spec.nodeClient,
-    time: testTime(controls.clock, controls.serving),
+    time: testTime(controls.clock, controls.serving, controls.faults.timeoutMs),
     findRegistry: () => {
       const { schemaRegistryUrl: url } = services.urls;
       return url === undefined ? null : { url, ca: security.tls?.ca };

@@ -52,7 +52,7 @@ export class TestFaults implements Faults {
   readonly causes: FailureCauses = new FailureCauses();
   private readonly isInMemory: boolean;
   readonly sent: RequestLog;
-  private readonly timeoutMs: number;
+  readonly timeoutMs: number;
   /** The node ids of the brokers. Empty if they are unknown. */
   private readonly brokers: Set<number>;
   private lastId: number;

@@ -9,5 +9,5 @@ export type SnapshotDownload = SnapshotAge & { readonly files: readonly SavedFil
 export function snapshotDownload(snapshot: Snapshot): SnapshotDownload {
   const own = snapshot as MemorySnapshot | ClusterSnapshot;
   const { age } = own instanceof ClusterSnapshot ? own.firstBroker : own;
-  return { ...age, files: own.savedFiles() };
+  return { takenAtMs: age.takenAtMs, standstills: age.standstills, files: own.savedFiles() };
 }

@@ -1,44 +1,123 @@
 /** Makes brokers do the work that has become due after their wall clock has jumped. */
+import type { Broker } from '../../broker/broker.ts';
+import { sleep } from '../../platform/timers.ts';
+import type { Deadline } from '../deadline.ts';
+import { WAIT_TIMEOUT_MS, withinTimeout } from '../wait.ts';
+import { type DueWork, WATCHES, type WatchWork } from './due-work.ts';
 
 export interface ClockFollower {
+  readonly broker: Broker | null;
   /** The number of ticks that the broker has run so far. */
   readonly tickCount: number;
-  /** Whether retention or another pass over the logs has started and not ended. */
-  readonly isInPass: boolean;
+  /** False once the broker has stopped or failed. */
+  readonly isAlive: boolean;
   onClockSet(): void;
   nextTurn(): Promise<void>;
 }
 
-const TURNS_MAX = 2000;
-/** Retention takes a few turns for each partition. This limit only ends the wait for a disk that a fault has stalled. */
-const PASS_TURNS_MAX = 100_000;
 /**
  * The number of consecutive event loop turns without a tick after which brokers count as idle. A response from another
  * broker takes one or two turns, and a new connection takes more.
  */
 const QUIET_TURNS = 5;
+/** Clients can keep brokers from ever being idle. Replication counts as stuck after this many turns without progress. */
+const STUCK_TURNS = 2000;
+/** Busy brokers get this many turns to pass on what is not a record, such as a log start offset. */
+const SETTLE_TURNS = 50;
+/** A coordinator that was loading, or in the middle of a cleanup, has missed the first round. */
+const ROUNDS = 2;
+/** A tiered segment is closed, uploaded and deleted twice, and each step waits for the next periodic check. */
+const TIERED_ROUNDS = 5;
 
-/** Resolves when all due work is done. `brokers` must be one or more brokers of the same cluster. */
-export async function followClock(brokers: readonly ClockFollower[]): Promise<void> {
-  // Two rounds: old segments are deleted only after their successors have been flushed, which the first round triggers.
-  for (let round = 0; round < 2; round++) {
-    for (const broker of brokers) broker.onClockSet();
-    await untilIdle(brokers);
+/**
+ * Resolves when all due work is done. Rejects with a `WaitError` if that work has stopped advancing, but not before
+ * `timeoutMs`. `brokers` must be one or more brokers of the same cluster.
+ */
+export async function followClock(
+  brokers: readonly ClockFollower[],
+  timeoutMs: number,
+): Promise<void> {
+  const wanted = 'the work that is due at the new time';
+  const isTiered = brokers.some(({ broker }) => broker?.tier?.hasLogs === true);
+  await withinTimeout(wanted, Math.max(timeoutMs, WAIT_TIMEOUT_MS), async (deadline) => {
+    for (let round = 0; round < (isTiered ? TIERED_ROUNDS : ROUNDS); round++) {
+      for (const it of brokers) if (it.isAlive) it.onClockSet();
+      for (const watch of WATCHES) await untilDone(brokers, watch, deadline);
+      if (deadline.isAbandoned) return;
+      await untilIdle(brokers, () => deadline.noteProgress());
+    }
+  });
+}
+
+/** Waits until each broker has once been without work of this kind, or has stopped. */
+async function untilDone(
+  brokers: readonly ClockFollower[],
+  watch: WatchWork,
+  deadline: Deadline,
+): Promise<void> {
+  const turns = new Turns(brokers);
+  for (const follower of brokers) {
+    const { broker } = follower;
+    const find = watch(broker!);
+    let seen: DueWork | null = null;
+    // A restore replaces the broker, and with it the work.
+    while (follower.isAlive && follower.broker === broker && !deadline.isAbandoned) {
+      const work = find();
+      if (work === null) break;
+      if (work.progress !== seen?.progress) deadline.noteProgress();
+      seen = work;
+      deadline.state = work.text;
+      await turns.next();
+      if (turns.isQuiet) await sleep(1);
+    }
   }
 }
 
-/** Resolves when the brokers have stopped ticking, or after a bounded number of turns if clients keep them busy. */
-export async function untilIdle(brokers: readonly ClockFollower[]): Promise<void> {
-  let seen = -1;
-  let quietTurns = 0;
-  let turns = 0;
-  let passTurns = 0;
-  while (turns < TURNS_MAX && passTurns < PASS_TURNS_MAX && quietTurns < QUIET_TURNS) {
-    if (brokers.some(({ isInPass }) => isInPass)) passTurns++;
-    else turns++;
-    const tickCount = brokers.reduce((sum, broker) => sum + broker.tickCount, 0);
-    quietTurns = tickCount === seen ? quietTurns + 1 : 0;
-    seen = tickCount;
-    await brokers[0]!.nextTurn();
+/** Counts the turns of the event loop in which no broker has ticked. */
+class Turns {
+  private readonly brokers: readonly ClockFollower[];
+  private tickCount = -1;
+  private quietCount = 0;
+
+  constructor(brokers: readonly ClockFollower[]) {
+    this.brokers = brokers;
+  }
+
+  get isQuiet(): boolean {
+    return this.quietCount >= QUIET_TURNS;
+  }
+
+  async next(): Promise<void> {
+    const tickCount = this.brokers.reduce((sum, broker) => sum + broker.tickCount, 0);
+    this.quietCount = tickCount === this.tickCount ? this.quietCount + 1 : 0;
+    this.tickCount = tickCount;
+    await this.brokers[0]!.nextTurn();
+  }
+}
+
+/**
+ * Resolves when the brokers have stopped ticking. If clients keep them busy, it resolves when the records that the logs
+ * have now are committed, however many there are, or when a fault keeps them from being committed.
+ */
+export async function untilIdle(
+  brokers: readonly ClockFollower[],
+  onProgress: () => void = () => {},
+): Promise<void> {
+  const uncommitted = brokers.flatMap(({ broker }) =>
+    [...broker!.logs.logs()].flatMap((log) =>
+      log.highWatermark < log.logEndOffset ? [{ log, endOffset: log.logEndOffset }] : [],
+    ),
+  );
+  const turns = new Turns(brokers);
+  let lagBefore = -1;
+  for (let turnsLeft = 1; turnsLeft > 0 && !turns.isQuiet; turnsLeft--) {
+    const lag = uncommitted.reduce(
+      (sum, { log, endOffset }) => sum + Math.max(0, endOffset - log.highWatermark),
+      0,
+    );
+    if (lag !== lagBefore) turnsLeft = lag === 0 ? SETTLE_TURNS : STUCK_TURNS;
+    lagBefore = lag;
+    onProgress();
+    await turns.next();
   }
 }

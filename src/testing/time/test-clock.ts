@@ -9,6 +9,11 @@ export class TestClock {
     return this.heldMs ?? wallMs() + this.offsetMs;
   }
 
+  /** How far this clock is ahead of the real one. */
+  get skippedMs(): number {
+    return this.heldMs === null ? this.offsetMs : this.heldMs - wallMs();
+  }
+
   /** Sets the time. The clock keeps running from there unless it is frozen. */
   set(timeMs: number): void {
     if (this.heldMs === null) this.offsetMs = timeMs - wallMs();

@@ -14,7 +14,8 @@ export type AdvanceOptions = {
 
 /**
  * The broker's virtual clock, `kafka.time`. When `advance` or `set` resolves, all work that has become due is done:
- * retention, compaction, transaction timeouts and offset expiration. Clients keep their own clocks.
+ * retention, compaction, transaction timeouts and offset expiration. They reject with a `WaitError` if a fault blocks that
+ * work. Clients keep their own clocks, and time that was skipped before a record was written does not age it.
  */
 export type TestTime = {
   /** Returns the broker's current time. */

@@ -14,12 +14,12 @@ const MILLISECONDS = /^\d{5,}$/;
 export interface ClockTarget {
   /** Expires every group member session whose timeout is shorter than `durationMs`. */
   expireSessions(durationMs: number): void;
-  /** Resolves when all work that is due at the current time is done. */
-  followClock(): Promise<void>;
+  /** Resolves when all work that is due at the current time is done. Rejects if it is stuck after `timeoutMs`. */
+  followClock(timeoutMs: number): Promise<void>;
 }
 
 /** Creates `kafka.time`. `timed` throws once the broker or cluster has stopped. */
-export function testTime(clock: TestClock, timed: () => ClockTarget): TestTime {
+export function testTime(clock: TestClock, timed: () => ClockTarget, timeoutMs: number): TestTime {
   return {
     now: () => new Date(clock.nowMs()),
     advance: async (by, options = {}) => {
@@ -32,12 +32,12 @@ export function testTime(clock: TestClock, timed: () => ClockTarget): TestTime {
         throw new TypeError(`advancing by ${String(by)} exceeds the range of Date`);
       clock.set(toMs);
       if (expireSessions) followers.expireSessions(durationMs);
-      await keepProcessAlive(followers.followClock());
+      await keepProcessAlive(followers.followClock(timeoutMs));
     },
     set: async (to) => {
       const followers = timed();
       clock.set(instantOf(to));
-      await keepProcessAlive(followers.followClock());
+      await keepProcessAlive(followers.followClock(timeoutMs));
     },
     freeze: () => clock.hold(),
     resume: () => clock.release(),

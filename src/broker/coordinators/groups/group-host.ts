@@ -155,6 +155,10 @@ export class GroupHost implements Coordinator {
     return shard.appendMarker(marker, wallMs);
   }
 
+  hasDueTimer(nowMs: number): boolean {
+    return this.shards.hasDueTimer(nowMs);
+  }
+
   /** Handles a jump of the wall clock, after which offsets may have expired. */
   onClockSet(nowMs: number, wallMs: number): void {
     this.shards.notifyAll({ kind: 'clockSet' }, nowMs, wallMs);

@@ -76,6 +76,10 @@ export class ShardTable<
     return false;
   }
 
+  hasDueTimer(nowMs: number): boolean {
+    return this.all().some((shard) => shard.isActive && shard.nextDeadlineMs(nowMs) <= nowMs);
+  }
+
   get openTickets(): number {
     let count = 0;
     for (const shard of this.shardByIndex.values()) count += shard.openTickets;

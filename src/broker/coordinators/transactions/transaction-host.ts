@@ -237,6 +237,10 @@ export class TransactionHost implements Coordinator {
   /** Does nothing: a transaction outlives its producer's connection. */
   onConnectionClosed(): void {}
 
+  hasDueTimer(nowMs: number): boolean {
+    return this.shards.hasDueTimer(nowMs);
+  }
+
   /** Handles a jump of the wall clock, after which transactions may have timed out. */
   onClockSet(nowMs: number, wallMs: number): void {
     this.shards.notifyAll({ kind: 'clockSet' }, nowMs, wallMs);

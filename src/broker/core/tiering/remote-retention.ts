@@ -19,7 +19,7 @@ export type Retention = {
   /** The size of the local segments of which no record is uploaded. */
   readonly localOnlyBytes: number;
   /** Returns whether a segment with this largest timestamp is past `retention.ms`. */
-  readonly isExpired: (timestamp: number) => boolean;
+  readonly isExpired: (timestamp: number, segment: RemoteSegment) => boolean;
 };
 
 /**
@@ -57,7 +57,7 @@ export function retainedStartOffset(
     // Local records that were not uploaded have an age of their own, so retention must not pass over them.
     if (segment.startOffset > Math.max(startOffset, log.localStartOffset)) break;
     removedBytes += newBytes;
-    if (!isExpired(segment.maxTimestamp) && !isTooLarge()) break;
+    if (!isExpired(segment.maxTimestamp, segment) && !isTooLarge()) break;
     startOffset = endOffset;
   }
   assert(startOffset <= log.endOffset, 'retention must not pass the log end offset');

@@ -3,7 +3,6 @@
  * clean up to its cleaner checkpoint and dirty from there to the first uncleanable segment. The active segment, records at or
  * past the last stable offset, and records younger than `min.compaction.lag.ms` are never cleaned.
  */
-import { ageMs } from '../../../base/data-age.ts';
 import type { Log } from '../log.ts';
 import { NEVER } from '../log-config.ts';
 
@@ -29,6 +28,13 @@ export function findWork(log: Log, wallMs: number): LogToClean | null {
   const work = tryMeasure(log, wallMs);
   if (work === null || work.cleanableBytes === 0) return null;
   return work.isOverdue || work.cleanableRatio > log.config.minCleanableDirtyRatio ? work : null;
+}
+
+/** Returns whether records before `endOffset` could be compacted if they were flushed. `findWork` requests that flush. */
+export function awaitsFlush(log: Log, endOffset: number): boolean {
+  if (!log.config.cleanupCompact || log.recoveryPoint >= log.logEndOffset) return false;
+  const offset = Math.min(endOffset, log.lastStableOffset, log.segments.active.baseOffset);
+  return log.segments.count > 1 && !log.flush.isIdle && log.flushedStableOffset < offset;
 }
 
 /**
@@ -99,8 +105,7 @@ function findUncleanable(log: Log, firstDirtyOffset: number, wallMs: number): nu
   }
   if (config.minCompactionLagMs <= 0) return offset;
   for (const segment of dirtySegments(log, firstDirtyOffset)) {
-    const age = ageMs(segment.retentionTimestamp, wallMs, log.store.snapshotPeriods);
-    if (age >= config.minCompactionLagMs) continue;
+    if (log.ageMs(segment, wallMs) >= config.minCompactionLagMs) continue;
     offset = Math.min(offset, segment.baseOffset);
     break;
   }
@@ -111,7 +116,8 @@ function isOverdue(log: Log, firstDirtyOffset: number, wallMs: number): boolean 
   const { maxCompactionLagMs } = log.config;
   if (maxCompactionLagMs >= NEVER) return false;
   for (const segment of dirtySegments(log, firstDirtyOffset)) {
-    const timestamp = segment.firstBatchTimestamp;
+    const { baseOffset, firstBatchTimestamp } = segment;
+    const timestamp = log.store.skippedTime.batchMs(log, baseOffset, firstBatchTimestamp);
     if (timestamp > 0 && timestamp < wallMs - Math.max(0, maxCompactionLagMs)) return true;
   }
   return false;

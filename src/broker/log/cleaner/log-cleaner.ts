@@ -17,7 +17,7 @@ import type { LogStore } from '../state/log-store.ts';
 import type { Task } from '../tasks/task.ts';
 import type { Lane } from '../tasks/task-runner.ts';
 import { Cost } from '../tasks/tick-budget.ts';
-import { findWork, type LogToClean } from './cleanable.ts';
+import { awaitsFlush, findWork, type LogToClean } from './cleanable.ts';
 import { CompactionRound } from './compaction-round.ts';
 import { ControllerClock } from './controller-clock.ts';
 import { KeyHash } from './key-hash.ts';
@@ -92,6 +92,22 @@ export class LogCleaner {
   /** Schedules an immediate check after the wall clock has jumped, because a log may have become cleanable. */
   onClockSet(nowMs: number): void {
     if (this.options.isEnabled && this.round === null) this.deadlineMs = nowMs;
+  }
+
+  /** Whether a search or its compaction rounds have begun and not ended. */
+  get isBusy(): boolean {
+    return this.isSearching || this.round !== null || this.candidates.length > 0;
+  }
+
+  get stepCount(): number {
+    return this.lane.stepCount;
+  }
+
+  /** Returns whether the compaction of records before `endOffset` is due, or only waits for their flush. */
+  hasWorkBefore(log: Log, endOffset: number): boolean {
+    if (!this.options.isEnabled) return false;
+    const work = this.findWork(log, this.store.nowMs, this.store.wallMs);
+    return (work !== null && work.firstDirtyOffset < endOffset) || awaitsFlush(log, endOffset);
   }
 
   updateOptions(options: CleanerOptions, nowMs: number): void {

@@ -10,6 +10,7 @@ import type { Lane } from '../tasks/task-runner.ts';
 import { Cost } from '../tasks/tick-budget.ts';
 import { flushFirstSegmentNames, rollLate } from '../writing/log-roll.ts';
 import type { Checkpointer } from './checkpointer.ts';
+import { ClockCatchUp } from './clock-catch-up.ts';
 import type { LogManagerOptions } from './log-manager-options.ts';
 import { RetentionJob } from './retention-job.ts';
 
@@ -27,6 +28,7 @@ type Pass = {
 };
 
 export class Housekeeping {
+  readonly catchUp: ClockCatchUp;
   private readonly store: LogStore;
   private readonly logs: ReadonlyMap<string, Log>;
   private readonly checkpointer: Checkpointer;
@@ -40,6 +42,7 @@ export class Housekeeping {
   private readonly timedFlush: Pass;
   private readonly lateRolls: Pass;
   private readonly highWatermarks: Pass;
+  private readonly catchUpCheck: Pass;
   private readonly passes: readonly Pass[];
 
   constructor(
@@ -75,10 +78,13 @@ export class Housekeeping {
     this.highWatermarks = pass(quickJobs, highWatermarkCheckpointIntervalMs, () =>
       checkpointer.saveHighWatermarks(),
     );
+    this.catchUp = new ClockCatchUp(store, cleaner);
+    this.catchUpCheck = pass(durableJobs, 0, () => this.checkCatchUp());
     this.passes = [
       this.lateRolls,
       this.retention,
       this.producers,
+      this.catchUpCheck,
       this.timedFlush,
       this.highWatermarks,
       pass(quickJobs, checkpointIntervalMs, () => checkpointer.saveRecoveryPoints()),
@@ -98,6 +104,11 @@ export class Housekeeping {
   /** Whether a pass has started and not ended. */
   get isBusy(): boolean {
     return !this.durableJobs.isEmpty || !this.quickJobs.isEmpty;
+  }
+
+  /** Grows as long as retention or compaction advances. */
+  get stepCount(): number {
+    return this.durableJobs.stepCount + this.cleaner.stepCount;
   }
 
   nextDeadlineMs(): number {
@@ -135,6 +146,12 @@ export class Housekeeping {
     this.producers.deadlineMs = nowMs;
   }
 
+  /** Repeats retention and compaction until `catchUp` has no log left. */
+  beginCatchUp(nowMs: number): void {
+    this.catchUp.begin(this.logs.values());
+    this.catchUpCheck.deadlineMs = nowMs;
+  }
+
   /** A clean shutdown abandons the passes. It writes the checkpoints itself, and the next startup repeats the rest. */
   private get isStopped(): boolean {
     return this.store.isClosing;
@@ -144,8 +161,22 @@ export class Housekeeping {
     const { hasTimedFlush, lateRolls } = this.store;
     const isOff =
       (pass === this.timedFlush && !hasTimedFlush) ||
-      (pass === this.lateRolls && lateRolls.size === 0);
+      (pass === this.lateRolls && lateRolls.size === 0) ||
+      (pass === this.catchUpCheck && !this.mayCheckCatchUp);
     return pass.isRunning || isOff ? Infinity : pass.deadlineMs;
+  }
+
+  private get mayCheckCatchUp(): boolean {
+    return this.catchUp.endOffsets.size > 0 && !this.cleaner.isBusy && !this.producers.isRunning;
+  }
+
+  private *checkCatchUp(): Task {
+    const delayMs = yield* this.catchUp.check();
+    if (this.catchUp.endOffsets.size === 0) return;
+    const atMs = this.store.nowMs + delayMs;
+    this.retention.deadlineMs = atMs;
+    this.catchUpCheck.deadlineMs = atMs;
+    this.cleaner.onClockSet(this.store.nowMs);
   }
 
   private run(pass: Pass, wallMs: number): void {
@@ -189,9 +220,12 @@ export class Housekeeping {
   }
 
   private *expireProducers(wallMs: number): Task {
-    for (const { producers } of this.logs.values()) {
+    for (const log of this.logs.values()) {
+      const { producers } = log;
       const costMicros = (1 + producers.count) * Cost.visit;
-      producers.removeExpired(wallMs);
+      producers.removeExpired(wallMs, ({ lastDataOffset, lastTimestamp }) =>
+        this.store.skippedTime.batchMs(log, lastDataOffset, lastTimestamp),
+      );
       yield costMicros;
     }
   }

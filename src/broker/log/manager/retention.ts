@@ -14,7 +14,6 @@
  * for work, as in Kafka's LogCleaner. `manager/retention-job.ts` carries out what this file decides.
  */
 
-import { ageMs } from '../../../base/data-age.ts';
 import type { Log } from '../log.ts';
 import { isMaxTimestampRight, mayHaveLostTimes } from '../segments/read-check.ts';
 import type { Segment } from '../segments/segment.ts';
@@ -93,8 +92,7 @@ function isTooOld(log: Log, segment: Segment, wallMs: number): boolean {
   const retentionMs = limitOf(log, log.config.retentionMs, log.config.localRetentionMs);
   if (retentionMs < 0) return false;
   // As in Kafka, a timestamp in the future retains the segment until `retention.ms` after that time.
-  if (ageMs(segment.retentionTimestamp, wallMs, log.store.snapshotPeriods) <= retentionMs)
-    return false;
+  if (log.ageMs(segment, wallMs) <= retentionMs) return false;
   if (!log.isVerified || (!mayHaveLostTimes(segment) && isMaxTimestampRight(segment))) return true;
   // A damaged time index must not delete the segment early.
   log.requestCheck(segment, false);

@@ -240,9 +240,10 @@ export class ProducerState {
   }
 
   /** Removes expired producers and verifications. A producer with an open transaction never expires. */
-  removeExpired(wallMs: number): void {
+  removeExpired(wallMs: number, lastWriteMs?: (entry: ProducerEntry) => number): void {
     for (const entry of this.producers.values()) {
-      if (this.isExpired(entry, wallMs)) this.producers.delete(entry.producerId);
+      if (this.isExpired(entry, wallMs, lastWriteMs?.(entry)))
+        this.producers.delete(entry.producerId);
     }
     if (this.verifications === null) return;
     for (const [producerId, { startedAtMs }] of this.verifications) {
@@ -250,8 +251,12 @@ export class ProducerState {
     }
   }
 
-  private isExpired(entry: ProducerEntry, wallMs: number): boolean {
-    return entry.currentTxnFirstOffset < 0 && wallMs - entry.lastTimestamp >= this.expirationMs;
+  private isExpired(
+    entry: ProducerEntry,
+    wallMs: number,
+    lastWriteMs: number = entry.lastTimestamp,
+  ): boolean {
+    return entry.currentTxnFirstOffset < 0 && wallMs - lastWriteMs >= this.expirationMs;
   }
 
   private findFirstUnstable(): void {

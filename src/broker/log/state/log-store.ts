@@ -26,6 +26,7 @@ import { Deletions } from '../tasks/deletions.ts';
 import type { FileOwner } from '../tasks/task.ts';
 import { type Lane, TaskRunner } from '../tasks/task-runner.ts';
 import { type BudgetShare, Cost, TickBudget } from '../tasks/tick-budget.ts';
+import { SkippedTime } from './skipped-time.ts';
 import { WriteSlots } from './write-slots.ts';
 
 const RECALL_BYTES_PER_TICK = 8 * 1024 * 1024;
@@ -161,6 +162,7 @@ export class LogStore {
    * from the age of records.
    */
   snapshotPeriods: readonly SnapshotPeriod[] = [];
+  readonly skippedTime: SkippedTime = new SkippedTime();
   /** Whether a clean shutdown has begun. Flushes then include the indexes of active segments. */
   isClosing = false;
   /** Whether any log has a finite `flush.ms`. */

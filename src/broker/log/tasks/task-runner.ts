@@ -110,6 +110,8 @@ export class TaskRunner {
 export class Lane {
   /** The total size of the reads that have begun. */
   readBytes = 0;
+  /** The steps that tasks have run, and the fsyncs that they have started. */
+  stepCount = 0;
   private readonly runner: TaskRunner;
   private readonly share: BudgetShare;
   private readonly queue: { readonly task: Task; readonly scope: TaskScope | null }[] = [];
@@ -147,6 +149,7 @@ export class Lane {
   /** Runs tasks until one waits or ends its slice, or the budget is spent. */
   advance(): void {
     while (this.isDue && !this.share.isSpent) {
+      this.stepCount++;
       const target = this.unflushed.pop();
       if (target !== undefined) {
         if (this.runner.startFlush('task', target, () => this.pendingCount--)) this.pendingCount++;

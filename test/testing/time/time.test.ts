@@ -1,10 +1,9 @@
 /** Tests virtual time: `kafka.time` triggers at once what Kafka does after days, and clients stay connected. */
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { Client } from '../../src/client/client.ts';
-import { GroupMember } from '../../src/client/group/group-member.ts';
-import { startTestBroker, type TestBroker } from '../../src/testing/index.ts';
-import { followClock } from '../../src/testing/time/follow-clock.ts';
-import { TcpClient } from '../support/tcp-client.ts';
+import { Client } from '../../../src/client/client.ts';
+import { GroupMember } from '../../../src/client/group/group-member.ts';
+import { startTestBroker, type TestBroker } from '../../../src/testing/index.ts';
+import { TcpClient } from '../../support/tcp-client.ts';
 
 const DAY_MS = 86_400_000;
 /** A generous timeout, because the machine may be overloaded. */
@@ -73,20 +72,6 @@ describe('time', () => {
     await kafka.time.advance('8d');
     expect(await valuesOf(kafka, 'week')).toEqual([]);
     expect(await valuesOf(kafka, 'month')).toEqual(['old']);
-  });
-
-  it('advancing time waits for a long pass of retention, but not for busy clients', async () => {
-    const broker = {
-      tickCount: 0,
-      isInPass: true,
-      onClockSet(): void {},
-      async nextTurn(): Promise<void> {
-        this.isInPass = ++this.tickCount < 10_000;
-      },
-    };
-    await followClock([broker]);
-    expect(broker.isInPass).toBe(false);
-    expect(broker.tickCount).toBeLessThan(20_000);
   });
 
   it('advancing time triggers log compaction', async () => {

@@ -1,0 +1,102 @@
+/** `kafka.time.advance` resolves when the due work is done, however much there is, or fails and says why. */
+import { readdirSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { Client } from '../../../src/client/client.ts';
+import { Producer } from '../../../src/client/producer/producer.ts';
+import { startTestBroker, startTestCluster } from '../../../src/testing/index.ts';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
+
+const COMPACTED = { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': 0 };
+const timeoutMs = 60_000;
+
+const recordOf = (text: string) => {
+  const [key, value] = [Buffer.from('k'), Buffer.from(text)];
+  return { key, value, headers: [], timestampMs: Date.now(), partition: 0 };
+};
+
+it('compacts every one of 200 topics', async () => {
+  const names = Array.from({ length: 200 }, (_, i) => `table-${i}`);
+  const inEach = (key: string, value: string) =>
+    [0, 1, 2].map((partition) => ({ partition, key, value }));
+  const records = [...inEach('k', 'old'), ...inEach('k', 'new')];
+  const topics = Object.fromEntries(
+    names.map((name) => [name, { partitions: 3, config: COMPACTED, records }]),
+  );
+  await using kafka = await startTestBroker({ topics, timeoutMs });
+  await kafka.time.advance('8d');
+  await Promise.all(names.map((name) => kafka.produce(name, inEach('roll', 'new'))));
+  await kafka.time.advance('1m');
+  const all = await Promise.all(names.reverse().map((name) => kafka.records(name)));
+  expect(all.flat().filter(({ value }) => value === 'old').length).toBe(0);
+});
+
+it('resolves beside a producer that always leaves something to compact and to delete', async () => {
+  const small = { 'internal.segment.bytes': 200 };
+  const topics = {
+    table: { config: { ...COMPACTED, ...small } },
+    ring: { config: { 'retention.bytes': 1, ...small } },
+    week: { records: [{ value: 'old' }] },
+  };
+  await using kafka = await startTestBroker({ topics, timeoutMs });
+  const client = new Client(kafka);
+  const producer = new Producer(client);
+  const send = (topic: string) => producer.send(topic, recordOf('v'.repeat(100)));
+  let isBusy = true;
+  const busy = ['table', 'ring'].map(async (topic) => {
+    while (isBusy) await send(topic);
+  });
+  let before = 0;
+  while (before < 4) before = (await send('table')).offset;
+  await kafka.time.advance('8d');
+  const [first] = await kafka.records('table', { count: 1 });
+  expect(first!.offset).toBeGreaterThanOrEqual(before - 1);
+  expect(await kafka.records('week')).toEqual([]);
+  isBusy = false;
+  await Promise.all(busy);
+  await client.close();
+});
+
+it('waits for a slow disk', async () => {
+  await using kafka = await startTestBroker({ topics: { week: { records: [{ value: 'old' }] } } });
+  kafka.faults.add({ disk: 'slow', delayMs: 20 });
+  await kafka.time.advance('8d');
+  expect(await kafka.records('week', { timeoutMs })).toEqual([]);
+});
+
+it('fails if the disk has stalled, and names the partition', async () => {
+  const kafka = await startTestBroker({ topics: { week: { records: [{ value: 'old' }] } } });
+  const stall = kafka.faults.add({ disk: 'slow', delayMs: 6000 });
+  await expect(kafka.time.advance('8d')).rejects.toThrow(
+    'waited 4000 ms for the work that is due at the new time: retention or compaction of week-0 waits for the disk',
+  );
+  stall.remove();
+  await kafka.stop();
+});
+
+it('aborts a transaction of a cluster whose follower has just been killed', async () => {
+  await using kafka = await startTestCluster({ topics: { orders: {} }, timeoutMs });
+  const client = new Client(kafka);
+  const producer = new Producer(client, { transactionalId: 'shop' });
+  await producer.initTransactions();
+  producer.beginTransaction();
+  await producer.send('orders', recordOf('open'));
+  await kafka.produce('orders', { value: 'later' });
+  const { topics } = await client.fetchMetadata(['orders']);
+  await client.close();
+  await kafka.brokers.find(({ nodeId }) => nodeId !== topics[0]!.partitions[0]!.leaderId)!.kill();
+  await kafka.time.advance('1h');
+  expect(await kafka.records('orders')).toMatchObject([{ value: 'later' }]);
+});
+
+it('applies retention to a tiered topic', async () => {
+  const tier = temporaryDirectory();
+  await using kafka = await startTestBroker({
+    config: { 'odradek.tier': tier, 'rlmm.config.remote.log.metadata.topic.num.partitions': 1 },
+    topics: { week: { records: [{ value: 'old' }] } },
+    timeoutMs,
+  });
+  await kafka.time.advance('8d');
+  expect(await kafka.records('week')).toEqual([]);
+  const files = readdirSync(tier, { recursive: true }).map(String);
+  expect(files.filter((name) => name.endsWith('.log'))).toEqual([]);
+});
