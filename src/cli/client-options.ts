@@ -2,10 +2,12 @@
  * Resolves how commands connect to a cluster. Every CLI client is built from the result, so every connection option
  * belongs here.
  */
+
 import type { ClientOptions } from '../client/client.ts';
 import { foreignClusterSecurity } from '../client/client-properties.ts';
 import { securityProtocolOf } from '../protocol/config/endpoints.ts';
-import { passwordLogin, readClientFile } from './client-file.ts';
+import { PEM_PROPERTIES } from '../protocol/config/librdkafka-properties.ts';
+import { ClientFile, passwordLogin } from './client-file.ts';
 import { DEFAULT_BOOTSTRAP_SERVERS, findProjectBroker } from './default-broker.ts';
 import { parseUser } from './user-argument.ts';
 
@@ -32,18 +34,17 @@ export function clientOptions(
   environment: NodeJS.ProcessEnv,
   defaults: ReadonlyMap<string, string> = new Map(),
 ): ClientOptions {
-  const file = new Map([
-    ...defaults,
-    ...(options.clientProperties ?? []),
-    ...readClientFile(options.commandConfig, options.tls === true || options.tlsCa !== undefined),
-  ]);
+  const file = new ClientFile(options.commandConfig);
+  const given = new Map([...defaults, ...(options.clientProperties ?? [])]);
   const named =
     options.bootstrapServer ??
     findBootstrapServers(environment) ??
-    (file.get('bootstrap.servers')?.trim() || undefined);
+    file.findAddress() ??
+    (given.get('bootstrap.servers')?.trim() || undefined);
   const project = named === undefined ? findProjectBroker() : undefined;
   const bootstrapServers = named ?? project?.bootstrapServers ?? DEFAULT_BOOTSTRAP_SERVERS;
   const own = securityProperties(
+    new Map([...given, ...file.properties]),
     file,
     { ...options, tlsCa: options.tlsCa ?? project?.caFile },
     environment,
@@ -60,6 +61,7 @@ export function findBootstrapServers(environment: NodeJS.ProcessEnv): string | u
 /** Merges the security options into the client properties. Returns undefined for plaintext without authentication. */
 function securityProperties(
   properties: Map<string, string>,
+  file: ClientFile,
   { user, tls, tlsCa }: ConnectionOptions,
   environment: NodeJS.ProcessEnv,
 ): ReadonlyMap<string, string> | undefined {
@@ -71,6 +73,9 @@ function securityProperties(
     const { name, password } = parseUser(user, environment);
     properties.set('sasl.jaas.config', passwordLogin(name, password));
   }
+  for (const name of PEM_PROPERTIES.keys()) properties.delete(name);
+  if (isEncrypted)
+    for (const [key, value] of file.readTlsFiles(tlsCa !== undefined)) properties.set(key, value);
   if (tlsCa !== undefined) {
     properties.delete('ssl.truststore.certificates');
     properties.delete('ssl.truststore.password');

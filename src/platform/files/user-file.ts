@@ -67,7 +67,9 @@ export function readUserText(
 
 /** Reads a PEM file. The text around its sections may have any encoding. */
 export function readUserPem(path: string): string {
-  return readUserText(path, { decode: decodeUtf8OrLatin1 });
+  const text = decodeUtf8OrLatin1(readUserFile(path));
+  if (!text.includes('\0')) return text;
+  throw new UserError(`${path} is binary, but must be a PEM file`);
 }
 
 /** Reads a file of configs. Almost any text parses as properties, so this refuses what is plainly another file. */

@@ -5,15 +5,17 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { KeyStoreError } from './key-entries.ts';
 
-const SECTION = /-+BEGIN ([^-]+?)\s*-+([^-]*)-+END \1\s*-+/g;
-/** Matches a header line inside a PEM section, such as `Proc-Type: 4,ENCRYPTED`. */
+/** Captures the label, the cipher and IV of a key in OpenSSL's traditional encryption, and the body. */
+const SECTION =
+  /-BEGIN ([^-]+?)\s*-+(?:\s*Proc-Type:\s*4,ENCRYPTED\s*DEK-Info:\s*([\w-]+,\w+)\s)?([^-]*)-+END \1\s*-/g;
+/** Matches a header line inside a PEM section, such as `Comment: …`. */
 const HEADER = /^[\w-]+:.*$/gm;
 
 /** Returns the DER-encoded certificates in a PEM text. Throws a `KeyStoreError`. */
 export function certificatesOf(text: string): Buffer[] {
   const certificates = [...text.matchAll(SECTION)]
     .filter(([, name]) => /CERTIFICATE$/.test(name!))
-    .map(([, , body]) => Buffer.from(body!.replace(HEADER, ''), 'base64'));
+    .map(([, , , body]) => Buffer.from(body!.replace(HEADER, ''), 'base64'));
   if (certificates.length === 0) throw new KeyStoreError('it contains no certificate');
   for (const certificate of certificates) {
     try {
@@ -39,16 +41,14 @@ export function privateKeyOf(
   if (section === undefined) throw new KeyStoreError('it contains no private key');
   if (keys.length > 1)
     throw new KeyStoreError(`it contains ${keys.length} private keys, expected one`);
-  const [whole, name, body] = section as unknown as [string, string, string];
-  const isEncrypted = name.startsWith('ENCRYPTED') || /ENCRYPTED/.test(body);
+  const [, name = '', cipher, body = ''] = section;
+  const isEncrypted = name.startsWith('ENCRYPTED') || cipher !== undefined;
   if (isEncrypted && password === null) {
     throw new KeyStoreError(`its private key is encrypted, and ${passwordKey} is not set`);
   }
-  // A section with headers needs its original line breaks. Any other section is rewrapped.
+  const headers = cipher === undefined ? [] : ['Proc-Type: 4,ENCRYPTED', `DEK-Info: ${cipher}`, ''];
   const lines = body.replace(/\s+/g, '').match(/.{1,64}/g) ?? [];
-  const key = body.includes(':')
-    ? whole.replace(/\r\n?/g, '\n')
-    : [`-----BEGIN ${name}-----`, ...lines, `-----END ${name}-----`].join('\n');
+  const key = [`-----BEGIN ${name}-----`, ...headers, ...lines, `-----END ${name}-----`].join('\n');
   try {
     return createPrivateKey({ key, ...(isEncrypted ? { passphrase: password! } : {}) });
   } catch {

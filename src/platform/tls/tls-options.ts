@@ -38,7 +38,8 @@ export function loadTlsOptions(config: TlsConfig, isServer: boolean): TlsOptions
     const message = `${key}: ${value} contains no supported TLS version`;
     throw new ConfigError(key, value, message, 'TLSv1.2, TLSv1.3');
   }
-  const ciphers = ciphersOf(config.cipherSuites);
+  const ciphers =
+    (isServer ? null : findOpenSslCiphers(config.cipherSuites)) ?? ciphersOf(config.cipherSuites);
   const context: SecureContextOptions = {
     ...protocols,
     ...(ciphers === '' ? {} : { ciphers }),
@@ -133,6 +134,19 @@ function readStore(source: StoreSource): KeyEntries {
 
 /** Obsolete suites that Java still lists but OpenSSL lacks. They are ignored instead of rejected. */
 const GONE = /_DSS_|_EMPTY_RENEGOTIATION_/;
+
+/** Returns the list if it has OpenSSL's syntax, as in librdkafka's files, and selects a cipher. */
+function findOpenSslCiphers(suites: readonly string[]): string | null {
+  if (suites.every((it) => /^(?:TLS|SSL)_\w+$/.test(it))) return null;
+  const ciphers = suites.join(':');
+  if (/(?:TLS|SSL)_\w+_WITH_/.test(ciphers)) return null;
+  try {
+    createSecureContext({ ciphers });
+    return ciphers;
+  } catch {
+    return null;
+  }
+}
 
 function ciphersOf(suites: readonly string[]): string {
   const names: string[] = [];

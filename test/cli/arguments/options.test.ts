@@ -77,8 +77,8 @@ describe('the --command-config file', () => {
   });
 
   it.each([
-    ['ssl.ca.location=absent.pem', 'absent.pem is not a file'],
-    ['ssl.ca.location=.', '. is not a file'],
+    ['sasl.kerberos.keytab=a.keytab', 'a Kerberos login is configured with sasl.jaas.config'],
+    ['ssl.curves.list=P-256', "Node's OpenSSL keeps its own settings"],
     ['ssl.ca.location=ca.pem\nssl.truststore.location=ca.jks', 'ssl.truststore.location applies'],
     ['sasl.mechanisms=PLAIN\nsasl.mechanism=SCRAM-SHA-256', 'sasl.mechanism applies'],
     ['sasl.password=secret', 'sasl.username is not set'],
