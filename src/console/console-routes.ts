@@ -22,8 +22,8 @@ const FILES: readonly (readonly [path: string, name: PageFileName])[] = [
   ['/console/console.js', 'console.js'],
   ['/console/console.css', 'console.css'],
 ];
-/** What the page may offer: the two services, the `/testing` routes, and the broker in this process. */
-const FEATURES = ['schema-registry', 'connect', 'testing', 'broker'] as const;
+/** What the page may offer: the two services, the `/testing` routes and those for a cluster, and the broker in this process. */
+const FEATURES = ['schema-registry', 'connect', 'testing', 'test-cluster', 'broker'] as const;
 const LOGIN_PATH = '/console/api/login';
 
 export type ConsoleOptions = {

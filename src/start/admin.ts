@@ -24,15 +24,15 @@ export function otherBrokersOf(view: ReachableProcess, host: string): OtherBroke
 }
 
 /**
- * Returns the console's routes, or none unless `odradek.console` is set. `isTested` is true if the admin server also
- * serves the `/testing` routes.
+ * Returns the console's routes, or none unless `odradek.console` is set. `tested` is what the `/testing` routes control, or null if
+ * the admin server does not serve them.
  */
 export async function routesOfConsole(
   view: ReachableProcess,
   host: string,
-  isTested: boolean = false,
+  tested: 'broker' | 'cluster' | null = null,
 ): Promise<ConsoleRoutes[]> {
   if (!view.config.boolean('odradek.console')) return [];
   const { embeddedConsole } = await import('../console/start/embedded-console.ts');
-  return [embeddedConsole(view, host, isTested)];
+  return [embeddedConsole(view, host, tested)];
 }

@@ -5,6 +5,7 @@ import { CompressionType, canCompress } from '../../protocol/compression/compres
 import type { Client } from '../client.ts';
 import type { FetchedRecord } from '../consumer/fetched-batch.ts';
 import { Producer } from '../producer/producer.ts';
+import type { Delivery } from '../producer/producer-types.ts';
 
 /** The fields in which a copy differs from its original. A negative timestamp stands for the current time. */
 export type Changes = Partial<
@@ -17,6 +18,8 @@ export type Copy = {
   readonly batches: AsyncIterable<readonly FetchedRecord[]>;
   change(record: FetchedRecord): Changes | Promise<Changes>;
   readonly onProgress?: ((count: number) => void) | undefined;
+  /** Receives what each topic has acknowledged, by partition, when the copy has ended or failed. */
+  readonly onEnd?: (deliveriesOf: (topic: string) => ReadonlyMap<number, Delivery>) => void;
 };
 
 /** Resolves to the number of records when all are acknowledged. Each is written once, and in order. */
@@ -51,5 +54,6 @@ export async function copyRecords(target: Client, copy: Copy): Promise<number> {
     return count;
   } finally {
     await producer.close();
+    copy.onEnd?.((topic) => producer.deliveries(topic));
   }
 }

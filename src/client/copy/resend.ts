@@ -15,7 +15,7 @@ import type { FetchedRecord } from '../consumer/fetched-batch.ts';
 import { KafkaError, responseError } from '../kafka-error.ts';
 import { type Range, topicPartitionKey } from '../partition-offsets.ts';
 import { partitionOfKey } from '../producer/partitioner.ts';
-import { type Changes, copyRecords } from './copy-records.ts';
+import { type Changes, type Copy, copyRecords } from './copy-records.ts';
 import { isAllowedOrigin, ORIGINAL_TOPIC_HEADERS, originOf } from './dead-letter-headers.ts';
 import { RangeReader } from './topic-ranges.ts';
 
@@ -44,6 +44,8 @@ export type Targets = {
 
 /** Bounds the memory of a survey. */
 const ORIGINS_MAX = 1000;
+/** The number of partitions whose acknowledged records an error lists. */
+const LISTED_MAX = 20;
 
 export async function surveyRecords(client: Client, source: ResendSource): Promise<Survey> {
   const reader = new RangeReader(client, source.topic, source.ranges);
@@ -120,11 +122,23 @@ export function resendRecords(
     return { topic, partition: original < count ? original : chosen, timestamp: NO_TIMESTAMP };
   };
   const batches = selected(new RangeReader(client, source.topic, source.ranges), source);
-  return copyRecords(client, { topics: partitionCounts.keys(), batches, change, onProgress }).catch(
+  const topics = [...partitionCounts.keys()];
+  let sent: string[] = [];
+  const onEnd: Copy['onEnd'] = (deliveriesOf) => {
+    sent = topics.flatMap((topic) =>
+      Array.from(deliveriesOf(topic), ([partition, { count, firstOffset, lastOffset }]) => {
+        return `${count} in ${topic}-${partition} (offsets ${firstOffset} to ${lastOffset})`;
+      }),
+    );
+  };
+  return copyRecords(client, { topics, batches, change, onProgress, onEnd }).catch(
     (error: unknown) => {
       if (!(error instanceof KafkaError)) throw error;
+      const listed = sent.slice(0, LISTED_MAX).join(', ') || 'none';
+      const more = sent.length > LISTED_MAX ? ', and more in other partitions' : '';
       throw new UserError(
-        `${error.message}. Some records may have been sent, and another attempt would repeat them`,
+        `${error.message}. Some records may have been sent, and another attempt would repeat them. ` +
+          `Acknowledged records: ${listed}${more}`,
       );
     },
   );

@@ -15,7 +15,7 @@ import { findService } from '../../services/local-services.ts';
 export function embeddedConsole(
   view: ReachableProcess,
   adminHost: string,
-  isTested: boolean,
+  tested: 'broker' | 'cluster' | null,
 ): ConsoleRoutes {
   const findAccess = adminCallerAccess(view, adminHost, CONSOLE_CLIENT_ID);
   const access = async (): Promise<CallerAccess> => {
@@ -36,7 +36,8 @@ export function embeddedConsole(
   }));
   const fixed = {
     broker: true,
-    testing: isTested,
+    testing: tested !== null,
+    'test-cluster': tested === 'cluster',
     'schema-registry': registryUrl !== '',
     connect: false,
   };

@@ -69,6 +69,11 @@ export function newTestTarget(
   { view, ...controls }: Controls & { view(): ReachableProcess },
 ): TestTarget {
   controls.faults.causes.processes = controls.running;
+  // A broker with a data directory refuses snapshots, and a refusal must not restart the connectors.
+  const withoutConnect = <Result>(work: () => Promise<Result>): Promise<Result> =>
+    controls.running().every(({ config }) => config.boolean('odradek.memory'))
+      ? services.withoutConnect(work)
+      : work();
   return {
     ...controls,
     get view() {
@@ -81,9 +86,9 @@ export function newTestTarget(
       return url === undefined ? null : { url, ca: security.tls?.ca };
     },
     findConnect: () => services.connect,
-    snapshot: () => services.withoutConnect(() => keepProcessAlive(controls.snapshot())),
+    snapshot: () => withoutConnect(() => keepProcessAlive(controls.snapshot())),
     restore: (snapshot) =>
-      services.withoutConnect(async () => {
+      withoutConnect(async () => {
         await keepProcessAlive(controls.restore(snapshot));
         controls.faults.causes.reset();
         controls.faults.positions.onRestore();

@@ -33,7 +33,8 @@ import { DATA_ROUTES, OPERATIONS } from './operations.ts';
 const OPEN_API_PATH = '/testing/openapi.json';
 
 export async function newTestingApp(target: TestTarget, host: string): Promise<FastifyInstance> {
-  const consoles = await routesOfConsole(target.view, host, true);
+  const tested = target.cluster === null ? 'broker' : 'cluster';
+  const consoles = await routesOfConsole(target.view, host, tested);
   const paths = new Set(Object.keys(OPERATIONS).map((route) => route.split(' ')[1]!));
   const add = (app: FastifyInstance): void => {
     app.register(async (scope) => addRoutes(scope, target, host, consoles[0]));

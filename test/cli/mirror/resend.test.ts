@@ -116,7 +116,7 @@ it('resend reports aborted records, open transactions and refused records', asyn
   expect((await run('consume kept -x')).stdout).toBe('a\n');
   await run('topics create keyed --config cleanup.policy=compact');
   await expect(run('resend kept --to keyed')).rejects.toThrow(
-    /INVALID_RECORD.*Some records may have been sent/,
+    /INVALID_RECORD.*Some records may have been sent.*Acknowledged records: none$/,
   );
 });
 
