@@ -145,7 +145,7 @@ it('returns intact batches before it reports a corrupt one', async () => {
   const [second] = answer(1, ErrorCode.NONE, damaged).responses;
   const fetcher = fetcherOf({ ...response, responses: [...response.responses, second!] }, 2);
   expect((await pollRecords(fetcher)).map(({ value }) => `${value}`)).toEqual(['a', 'b']);
-  const text = 'fetching orders-1: the batch at offset 1 is corrupt';
+  const text = 'fetching orders-1 at offset 1: the batch at offset 1 is corrupt';
   await expect(fetcher.poll()).rejects.toThrow(text);
 });
 
@@ -166,7 +166,10 @@ it('decodes a poll in slices up to a malformed batch, and then reports that batc
 
 it('throws on CORRUPT_MESSAGE instead of retrying forever', async () => {
   const fetcher = fetcherOf(answer(0, ErrorCode.CORRUPT_MESSAGE, null), 1);
-  await expect(fetcher.poll()).rejects.toMatchObject({ code: ErrorCode.CORRUPT_MESSAGE });
+  await expect(fetcher.poll()).rejects.toMatchObject({
+    code: ErrorCode.CORRUPT_MESSAGE,
+    message: 'fetching orders-0 at offset 0: CORRUPT_MESSAGE',
+  });
 });
 
 it('throws on a batch with a corrupt length instead of retrying forever', async () => {
@@ -174,6 +177,6 @@ it('throws on a batch with a corrupt length instead of retrying forever', async 
   damaged.writeInt32BE(damaged.length, 8);
   const fetcher = fetcherOf(answer(0, ErrorCode.NONE, damaged), 1);
   await expect(fetcher.poll()).rejects.toThrow(
-    'fetching orders-0: the response contains no complete batch',
+    'fetching orders-0 at offset 0: the response contains no complete batch',
   );
 });

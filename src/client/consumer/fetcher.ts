@@ -375,7 +375,7 @@ export class Fetcher {
       this.staleTopics.add(position.topic);
     } else if (errorCode !== ErrorCode.NONE) {
       // CORRUPT_MESSAGE is treated as non-retriable here, because the consumer would refetch a damaged log forever.
-      const error = new RefusedError(`fetching ${name}: ${errorText(errorCode)}`, errorCode);
+      const error = new RefusedError(fetchFailure(position, errorText(errorCode)), errorCode);
       this.deferred ??= { error, position };
     } else if (divergingEpoch.epoch >= 0 && divergingEpoch.endOffset < position.nextOffset) {
       const error = new LogTruncationError(position, divergingEpoch.endOffset);
@@ -421,9 +421,13 @@ export class Fetcher {
 
   private deferCorruption(cause: unknown, position: Position): void {
     if (!(cause instanceof ProtocolError)) throw cause;
-    const text = `fetching ${topicPartitionKey(position)}: ${cause.message}`;
+    const text = fetchFailure(position, cause.message);
     this.deferred ??= { error: new RefusedError(text, ErrorCode.CORRUPT_MESSAGE), position };
   }
+}
+
+function fetchFailure(position: Position, reason: string): string {
+  return `fetching ${topicPartitionKey(position)} at offset ${position.nextOffset}: ${reason}`;
 }
 
 /** Brokers before Kafka 2.8 have no topic ids, and report the zero UUID. */
