@@ -5,6 +5,7 @@ import type { ProducerRecord } from '../../client/producer/producer-types.ts';
 import type { ValueType } from '../../schema/core/data/value-type.ts';
 import { NATURAL, type View } from '../../schema/core/data/view.ts';
 import { InvalidRecordError, InvalidSchemaError } from '../../schema/core/parsed-schema.ts';
+import type { RecordPart } from '../../schema/core/schema-id.ts';
 import { topicSubject } from '../../schema/core/subject-strategy.ts';
 import { isSubjectMissing } from '../../schema/schema-source.ts';
 import { Serde } from '../../schema/serde.ts';
@@ -43,19 +44,17 @@ export async function openRecordEncoder(
   const serde = new Serde(await findRegistry(options));
   const view = options.view === 'natural' ? NATURAL : (options.view ?? EITHER_VIEW);
   const subject = topicSubject(topic, 'value');
-  const value = await openEncoder(serde, subject, message, view).catch((error: unknown) => {
+  const value = await openEncoder(serde, topic, 'value', message, view).catch((error: unknown) => {
     if (!isSubjectMissing(error)) throw error;
     throw new UserError(
       `Subject '${subject}' not found. Register its schema with "odradek schemas register ${subject} FILE"`,
     );
   });
-  const key = await openEncoder(serde, topicSubject(topic, 'key'), keyMessage, view).catch(
-    (error: unknown) => {
-      // If the topic has no key subject, keys are produced as plain text, as in most topics.
-      if (isSubjectMissing(error) && keyMessage === undefined) return null;
-      throw error;
-    },
-  );
+  const key = await openEncoder(serde, topic, 'key', keyMessage, view).catch((error: unknown) => {
+    // If the topic has no key subject, keys are produced as plain text, as in most topics.
+    if (isSubjectMissing(error) && keyMessage === undefined) return null;
+    throw error;
+  });
   return {
     keyType: key?.type ?? null,
     valueType: value.type,
@@ -69,17 +68,28 @@ export async function openRecordEncoder(
 
 async function openEncoder(
   serde: Serde,
-  subject: string,
+  topic: string,
+  part: RecordPart,
   messageName: string | undefined,
   view: View,
 ): Promise<PartEncoder> {
+  const subject = topicSubject(topic, part);
   const registered = await serde.byVersion(subject, 'latest');
   const schema = withUserErrors(subject, () => registered.forMessage(messageName ?? null));
   return {
     type: withUserErrors(subject, () => schema.codec.valueType()),
     encode(json) {
       if (!isUtf8(json)) throw new UserError('invalid UTF-8: JSON input must be UTF-8');
-      return withUserErrors(subject, () => schema.serialize(json.toString(), view));
+      return withUserErrors(subject, () => {
+        try {
+          return schema.serialize(json.toString(), view);
+        } catch (error) {
+          const other = messageName === undefined && schema.codec.findMessage?.(json.toString());
+          if (other && error instanceof InvalidRecordError)
+            error.message += `. Another message fits: add --${part === 'key' ? 'key-' : ''}message ${other}`;
+          throw error;
+        }
+      });
     },
   };
 }

@@ -80,6 +80,10 @@ function schemaOptions(command: Command): Command {
     .option('--normalize', 'normalize the schema, so that equivalent schemas compare equal');
 }
 
+function newSubjectOption(): Option {
+  return new Option('--new-subject', 'accept a missing subject whose name looks misspelled');
+}
+
 export function addSchemas(program: Command): void {
   const schemas = program
     .command('schemas')
@@ -111,7 +115,7 @@ export function addSchemas(program: Command): void {
       schemas,
       'check <subject> <file>',
       'Check a schema for compatibility; exit with code 1 if it is incompatible.',
-    ),
+    ).addOption(newSubjectOption()),
   ).action(async (subject, file, options) => {
     const { checkSchema } = await import('./schemas.ts');
     await checkSchema(subject, file, options);
@@ -122,6 +126,7 @@ export function addSchemas(program: Command): void {
     "Show or set a subject's compatibility level, such as FULL or NONE.",
   )
     .option('--reset', "remove the subject's own level, so that the registry's applies")
+    .addOption(newSubjectOption())
     .action(async (subject, level, options) => {
       const { subjectCompatibility } = await import('./schemas.ts');
       await subjectCompatibility(subject, level, options);

@@ -1,14 +1,20 @@
 /** `odradek schemas`: manages the schemas of Odradek's registry or any other registry with Confluent's API. */
 
+import { findLikelyTypo } from '../../base/text/likely-typo.ts';
 import { UserError } from '../../base/user-error.ts';
 import { readUserText } from '../../platform/files/user-file.ts';
 import type { SchemaType } from '../../schema/core/parsed-schema.ts';
 import type { SchemaReference, StoredSchema } from '../../schema/core/registered-schema.ts';
 import { COMPATIBILITY_LEVELS } from '../../schema/core/registry/entities.ts';
-import type { RegistryClient } from '../../schema/registry-client.ts';
-import { isSubjectMissing, unlessMissing } from '../../schema/schema-source.ts';
+import { isTemporaryFailure, type RegistryClient } from '../../schema/registry-client.ts';
+import {
+  isSubjectMissing,
+  RegistryResponseError,
+  unlessMissing,
+} from '../../schema/schema-source.ts';
 import {
   type OutputOptions,
+  printableText,
   printData,
   printJson,
   printLine,
@@ -26,6 +32,8 @@ export type SchemaOptions = RegistryOptions & {
   readonly normalize?: boolean | undefined;
 };
 
+type NewSubjectOption = { readonly newSubject?: boolean | undefined };
+
 type Schema = {
   readonly subject: string;
   readonly version: number;
@@ -37,6 +45,8 @@ type Schema = {
 
 /** The maximum number of schemas that a registry returns in one response. */
 const PAGE_SIZE = 1000;
+/** No line of a JSON document begins like this. */
+const PROTOBUF_LINE = /^[ \t]*(?:(?:syntax|edition) *=|message +\w)/m;
 const TYPES_BY_ENDING: { readonly [ending: string]: SchemaType } = {
   avsc: 'AVRO',
   avro: 'AVRO',
@@ -112,9 +122,10 @@ export async function registerSchema(
 export async function checkSchema(
   subject: string,
   file: string,
-  options: SchemaOptions,
+  options: SchemaOptions & NewSubjectOption,
 ): Promise<void> {
   const registry = await findRegistry(options);
+  const isMissing = await checkSubject(subject, registry, options);
   const query = new URLSearchParams({ verbose: 'true' });
   if (options.normalize === true) query.set('normalize', 'true');
   const path = `/compatibility/subjects/${encodeURIComponent(subject)}/versions?${query}`;
@@ -140,7 +151,7 @@ export async function checkSchema(
     if (advice !== null) printNote(advice);
   }
   if (!isCompatible) process.exitCode = 1;
-  else if (await lacksSubject(subject, registry))
+  else if (isMissing)
     printNote(`odradek: warning: subject ${subject} does not exist, so any schema is compatible`);
 }
 
@@ -151,10 +162,25 @@ function referenceAdvice(message: string): string | null {
   return `If another file defines ${name}, register that file first, and add --reference ${name}=SUBJECT:latest`;
 }
 
-/** Returns true only for "subject not found". The registry may authorize the check, but deny listing the versions. */
-function lacksSubject(subject: string, registry: RegistryClient): Promise<boolean> {
+/** Returns whether the subject is unexpectedly missing. Throws if its name is probably misspelled. */
+async function checkSubject(
+  subject: string,
+  registry: RegistryClient,
+  { newSubject }: NewSubjectOption,
+): Promise<boolean> {
+  if (newSubject === true) return false;
+  // The registry may authorize a check, but deny listing the versions or the subjects.
   const path = `/subjects/${encodeURIComponent(subject)}/versions`;
-  return registry.request('GET', path).then(() => false, isSubjectMissing);
+  if (!(await registry.request('GET', path).then(() => false, isSubjectMissing))) return false;
+  const names = await registry.request<string[]>('GET', '/subjects').catch((error: unknown) => {
+    if (error instanceof RegistryResponseError && !isTemporaryFailure(error)) return [];
+    throw error;
+  });
+  const meant = findLikelyTypo(subject, names) ?? names.find((it) => it === `${subject}-value`);
+  if (meant === undefined) return true;
+  throw new UserError(
+    `subject ${subject} does not exist. Did you mean ${printableText(meant)}? If it is new, add --new-subject`,
+  );
 }
 
 export async function deleteSchema(
@@ -174,7 +200,7 @@ export async function deleteSchema(
 export async function subjectCompatibility(
   subject: string,
   level: string | undefined,
-  options: RegistryOptions & { readonly reset?: boolean },
+  options: RegistryOptions & NewSubjectOption & { readonly reset?: boolean },
 ): Promise<void> {
   if (level !== undefined && options.reset)
     throw new UserError('specify either a level or --reset, not both');
@@ -186,6 +212,7 @@ export async function subjectCompatibility(
       `invalid level "${level}": expected one of ${COMPATIBILITY_LEVELS.join(', ')}`,
     );
   const registry = await findRegistry(options);
+  const isMissing = await checkSubject(subject, registry, options);
   const path = `/config/${encodeURIComponent(subject)}`;
   if (wanted !== undefined) await registry.request('PUT', path, { compatibility: wanted });
   if (options.reset) await unlessMissing(registry.request('DELETE', path));
@@ -195,8 +222,7 @@ export async function subjectCompatibility(
     wanted ?? (await levelAt(`${path}?defaultToGlobal=true`)) ?? (await levelAt('/config'));
   if (options.json === true) printJson({ subject, compatibility });
   else printLine(`${subject} ${compatibility}`);
-  if (await lacksSubject(subject, registry))
-    printNote(`odradek: warning: subject ${subject} has no schema yet`);
+  if (isMissing) printNote(`odradek: warning: subject ${subject} has no schema yet`);
 }
 
 /** `versionOf` returns the version of a local file that a Protobuf schema imports. */
@@ -213,6 +239,8 @@ async function bodyOf(
   const schema = readUserText(file);
   const given = reference.map(parseReference);
   if (schemaType !== 'PROTOBUF') {
+    if (PROTOBUF_LINE.test(schema))
+      throw new UserError(`${file} looks like a Protobuf schema: specify --type protobuf`);
     if (protoPath.length > 0) throw new UserError('--proto-path applies only to Protobuf schemas');
     return { schemaType, schema, references: given };
   }

@@ -103,7 +103,7 @@ it.each(['register', 'check'])(
   '%s advises --reference for a type of another file',
   async (command) => {
     writeFileSync(file, JSON.stringify({ ...order, namespace: 'shop' }));
-    await run('register', 'order', file);
+    await run('register', 'item', file);
     writeFileSync(file, JSON.stringify({ type: 'array', items: 'shop.Order' }));
     const advice = /Undefined schema: shop.Order.* add --reference shop.Order=SUBJECT:latest$/s;
     const output = await runCommand([
@@ -119,7 +119,7 @@ it.each(['register', 'check'])(
     );
     process.exitCode = undefined;
     expect(output).toMatch(advice);
-    expect(await run(command, 'orders', file, '--reference', 'shop.Order=order:latest')).toMatch(
+    expect(await run(command, 'orders', file, '--reference', 'shop.Order=item:latest')).toMatch(
       /^orders version 1|^compatible/,
     );
   },
@@ -402,15 +402,43 @@ it('reports an unreachable registry and invalid arguments', async () => {
   await expect(run('register', 'orders', 'order.txt')).rejects.toThrow('specify --type');
 });
 
-it('warns if a schema is compatible only because its subject does not exist', async () => {
+it('fails for a misspelled subject, but not for a sibling or with --new-subject', async () => {
   writeFileSync(file, JSON.stringify(order));
-  await run('register', 'orders', file);
-  const check = (subject: string) =>
-    runCommand(['schemas', 'check', subject, file, '--registry', registry.url]);
-  expect((await check('orders')).stderr).toBe('');
-  const { stdout, stderr } = await check('odrers');
-  expect(stdout.toString()).toBe('compatible\n');
-  expect(stderr).toContain('subject odrers does not exist');
+  for (const subject of ['orders-value', 'sales-eu-value']) await run('register', subject, file);
+  const check = async (...words: string[]) => {
+    const all = ['schemas', 'check', ...words, file, '--registry', registry.url];
+    const { stdout, stderr } = await runCommand(all);
+    return `${stdout}${stderr}`;
+  };
+  expect(await check('orders-value')).toBe('compatible\n');
+  const advice = /Did you mean orders-value\?.*--new-subject/;
+  for (const typo of ['odrers-value', 'order-value', 'orders-vaule', 'Orders-value', 'orders']) {
+    await expect(check(typo), typo).rejects.toThrow(advice);
+    expect(await check(typo, '--new-subject')).toBe('compatible\n');
+  }
+  for (const other of ['orders-v2-value', 'orders-key', 'sales-us-value', 'users-value'])
+    expect(await check(other)).toMatch(/^compatible\n.*does not exist/);
+  await expect(run('compatibility', 'odrers-value', 'NONE')).rejects.toThrow(advice);
+  expect(await run('compatibility', 'odrers-value', '--new-subject')).toContain('BACKWARD');
+});
+
+it('names the option that a Protobuf schema or message needs', async () => {
+  const proto = join(directory, 'cart.json');
+  writeFileSync(
+    proto,
+    'syntax = "proto3";\nmessage Line { string id = 1; }\nmessage Cart { string bill = 1; }',
+  );
+  for (const command of ['register', 'check'])
+    await expect(run(command, 'carts-value', proto)).rejects.toThrow('--type protobuf');
+  await run('register', 'carts-value', proto, '--type', 'protobuf');
+  const place = ['-b', broker.bootstrapServers, '--registry', registry.url];
+  const produce = (...words: string[]) =>
+    runCommand(['produce', 'carts', '--schema', ...words, ...place]);
+  await expect(produce('{"bill":"7"}')).rejects.toThrow(/valid Line.*add --message Cart$/);
+  await expect(produce('{"bil":"7"}')).rejects.toThrow(/is unknown$/);
+  await produce('{"bill":"7"}', '--message', 'Cart');
+  await run('register', 'carts-key', proto, '--type', 'protobuf');
+  await expect(produce('{}', '-k', '{"bill":"7"}')).rejects.toThrow('add --key-message Cart');
 });
 
 it('does not call an invalid schema incompatible', async () => {

@@ -32,6 +32,8 @@ export type DataCodec = {
    * `encode` writes, or if the schema is not Protobuf.
    */
   messageNameOf(payload: Buffer): string | null;
+  /** Protobuf only: returns the name of a top-level message type that accepts the JSON text. */
+  findMessage?(json: string): string | undefined;
   /** Describes what `encode` writes, or else the given payload. The two differ only in a Protobuf message's type. */
   valueType(payload?: Buffer): ValueType;
 };

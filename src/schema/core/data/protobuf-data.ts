@@ -43,10 +43,26 @@ export class ProtobufCodec implements DataCodec {
     return JSON.stringify(this.read(this.messages.read(from), from));
   }
 
+  findMessage(json: string): string | undefined {
+    const fits = (type: DescMessage): boolean => {
+      try {
+        this.write({ type, indexes: [] }, parseData(json));
+        return true;
+      } catch (error) {
+        if (error instanceof InvalidRecordError) return false;
+        throw error;
+      }
+    };
+    return this.written.type.file.messages.find(fits)?.typeName;
+  }
+
   encodeValue(value: unknown): Buffer {
+    return this.write(this.written, value);
+  }
+
+  private write({ type, indexes }: IndexedMessage, value: unknown): Buffer {
     const { fromJson, toBinary } = loadProtobuf();
     const { registry } = this;
-    const { type, indexes } = this.written;
     const json = withNestingLimit(() => toProtoJson(type, value, registry));
     const out = new ByteWriter();
     writeIndexes(out, indexes);
