@@ -87,3 +87,11 @@ function securityProperties(
   }
   return properties;
 }
+
+/** Returns the options with which an advised command reaches the same cluster, each after a space. */
+export function clusterOptionsOf({ bootstrapServer, commandConfig }: ConnectionOptions): string {
+  return (
+    (bootstrapServer === undefined ? '' : ` -b ${bootstrapServer}`) +
+    (commandConfig === undefined ? '' : ` --command-config ${commandConfig}`)
+  );
+}

@@ -7,11 +7,16 @@ import type { Client } from './client.ts';
 import { checkResponse } from './kafka-error.ts';
 import { withRetries } from './retries.ts';
 
-export type Expiry = {
+export type Retention = {
+  /** `retention.ms`, or Infinity if a record's timestamp cannot make it expire. */
+  readonly ms: number;
   /** Whether nobody has chosen the retention time. */
   readonly isDefault: boolean;
   /** Whether the default is only assumed, because the principal may not describe the topic's configs. */
   readonly isAssumed: boolean;
+};
+
+export type Expiry = Pick<Retention, 'isDefault'> & {
   /** Continues "topic orders has a record" with the cause and the remedy. */
   readonly text: string;
 };
@@ -31,18 +36,31 @@ export async function findExpiry(
   wallMs: number,
 ): Promise<Expiry | null> {
   if (oldestMs >= wallMs) return null;
-  const configs = await describeRetention(client, name);
-  if (configs.get(POLICY)?.value?.includes('delete') === false) return null;
-  if (configs.get(TIMESTAMP_TYPE)?.value === 'LogAppendTime') return null;
-  const retention = configs.get(RETENTION);
-  const retentionMs = Number(retention?.value ?? DEFAULT_RETENTION_MS);
-  if (retentionMs < 0 || wallMs - oldestMs < retentionMs * OLD_SHARE) return null;
-  const isDefault =
-    retention?.configSource === ConfigSource.DEFAULT_CONFIG && retentionMs === DEFAULT_RETENTION_MS;
+  const retention = await readRetention(client, name);
+  if (!isExpiring(retention, wallMs - oldestMs)) return null;
   const text =
-    `from ${new Date(oldestMs).toISOString()}, which ${RETENTION}=${retentionMs} ` +
+    `from ${new Date(oldestMs).toISOString()}, which ${RETENTION}=${retention.ms} ` +
     `can delete at the next retention check: to keep it, set the topic's ${RETENTION} to -1`;
-  return { isDefault, isAssumed: retention === undefined, text };
+  return { isDefault: retention.isDefault, text };
+}
+
+export function isExpiring(retention: Retention, ageMs: number): boolean {
+  return ageMs >= retention.ms * OLD_SHARE;
+}
+
+export async function readRetention(client: Client, name: string): Promise<Retention> {
+  const configs = await describeRetention(client, name);
+  const entry = configs.get(RETENTION);
+  const ms = Number(entry?.value ?? DEFAULT_RETENTION_MS);
+  const ignoresAge =
+    ms < 0 ||
+    configs.get(POLICY)?.value?.includes('delete') === false ||
+    configs.get(TIMESTAMP_TYPE)?.value === 'LogAppendTime';
+  return {
+    ms: ignoresAge ? Infinity : ms,
+    isDefault: entry?.configSource === ConfigSource.DEFAULT_CONFIG && ms === DEFAULT_RETENTION_MS,
+    isAssumed: entry === undefined,
+  };
 }
 
 /** Returns no configs if the principal may not describe them. A broker may not know a new topic yet. */

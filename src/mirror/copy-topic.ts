@@ -2,9 +2,8 @@
 
 import { UserError } from '../base/user-error.ts';
 import type { FetchedRecord } from '../client/consumer/fetched-batch.ts';
-import { copyRecords } from '../client/copy/copy-records.ts';
+import { type Copy, copyRecords } from '../client/copy/copy-records.ts';
 import { findRanges, RangeReader } from '../client/copy/topic-ranges.ts';
-import { KafkaError } from '../client/kafka-error.ts';
 import type { Range } from '../client/partition-offsets.ts';
 import { findDefaultReplicas } from '../client/topic-setup.ts';
 import { MIRROR_CONFIG } from '../connect/connectors/mirror/mirror-config.ts';
@@ -14,7 +13,7 @@ import type { MetadataResponseTopic } from '../protocol/generated/metadata.ts';
 import { writeReceipt } from './copy-receipt.ts';
 import type { MirrorJob } from './mirror-job.ts';
 import { RecordMapper } from './record-mapper.ts';
-import { keepLimits } from './retention-limits.ts';
+import { keepLimits, newAgeCheck } from './retention-limits.ts';
 
 export type TopicCopy = {
   readonly count: number;
@@ -45,7 +44,7 @@ export async function copyTopic(
   job: MirrorJob,
   original: MetadataResponseTopic,
 ): Promise<TopicCopy> {
-  const { source, target, schemas, repartitions } = job;
+  const { source, target, schemas, idGuard, repartitions } = job;
   const name = original.name!;
   const { ranges, heldBack } = await findRanges(
     source,
@@ -60,16 +59,21 @@ export async function copyTopic(
     source,
     target,
   );
-  await keepLimits(job, name, await remoteTopics.create(name, name, ranges.length));
+  const isNew = await remoteTopics.create(name, name, ranges.length);
+  if (isNew) await keepLimits(job, name, true);
   const targetPartitionCount = (await target.getTopic(name, false)).partitions.length;
   const mapper = new RecordMapper({
     schemas,
+    idGuard,
     repartitions,
     sourcePartitionCount: ranges.length,
     targetPartitionCount,
   });
-  const count = await copyRanges(job, original, ranges, mapper).catch((error: unknown) => {
-    if (!(error instanceof KafkaError)) throw error;
+  const checkAge = newAgeCheck(job, name, isNew);
+  const change: Copy['change'] = (record) =>
+    checkAge?.(record)?.then(() => mapper.map(record)) ?? mapper.map(record);
+  const count = await copyRanges(job, original, ranges, change).catch((error: unknown) => {
+    if (!(error instanceof UserError)) throw error;
     throw new UserError(`the copy of ${name} is incomplete: ${error.message}`);
   });
   const receipt = { sourceTopicId: original.topicId, isRepartitioned: repartitions, ranges };
@@ -87,7 +91,7 @@ async function copyRanges(
   { source, target, repartitions, feedback }: MirrorJob,
   original: MetadataResponseTopic,
   ranges: readonly Range[],
-  mapper: RecordMapper,
+  change: Copy['change'],
 ): Promise<number> {
   const topic = original.name!;
   // Partitions that are mixed are read one after another, so that `--verify` knows the order of the copy.
@@ -103,7 +107,7 @@ async function copyRanges(
   return copyRecords(target, {
     topics: [topic],
     batches: batches(),
-    change: (record) => mapper.map(record),
+    change,
     onProgress: (count) =>
       progress.update(() => progressText(topic, 1 - remaining() / total, count)),
   }).finally(() => progress.clear());

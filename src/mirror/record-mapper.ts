@@ -2,12 +2,14 @@
 import type { FetchedRecord } from '../client/consumer/fetched-batch.ts';
 import { partitionOfKey } from '../client/producer/partitioner.ts';
 import type { SchemaCopier } from './schema-copier.ts';
+import type { SchemaIdGuard } from './schema-id-guard.ts';
 
 /** The fields in which a copy can differ from its original. */
 export type MappedRecord = Pick<FetchedRecord, 'key' | 'value' | 'partition'>;
 
 export type Mapping = {
   readonly schemas: SchemaCopier | null;
+  readonly idGuard?: SchemaIdGuard | null;
   /** Whether a record goes to the partition of its key, instead of keeping its partition. */
   readonly repartitions: boolean;
   readonly sourcePartitionCount: number;
@@ -23,17 +25,24 @@ export class RecordMapper {
     this.mapping = mapping;
   }
 
-  /** Returns a promise only if schema ids are mapped. */
+  /** Returns a promise only if schema ids are mapped or looked up. */
   map(record: FetchedRecord): MappedRecord | Promise<MappedRecord> {
-    const { schemas } = this.mapping;
-    return schemas === null
-      ? this.place(record, record.key, record.value)
-      : this.translate(record, schemas);
+    const { schemas, idGuard } = this.mapping;
+    const isPlain =
+      schemas === null &&
+      (idGuard?.observe(record, 'key') ?? idGuard?.observe(record, 'value') ?? null) === null;
+    return isPlain ? this.place(record, record.key, record.value) : this.translate(record);
   }
 
-  private async translate(record: FetchedRecord, schemas: SchemaCopier): Promise<MappedRecord> {
-    const key = await schemas.translate(record.topic, record, 'key');
-    return this.place(record, key, await schemas.translate(record.topic, record, 'value'));
+  private async translate(record: FetchedRecord): Promise<MappedRecord> {
+    const { schemas, idGuard } = this.mapping;
+    const parts = { key: record.key, value: record.value };
+    for (const part of ['key', 'value'] as const) {
+      if (schemas !== null) parts[part] = await schemas.translate(record.topic, record, part);
+      const pending = parts[part] === record[part] ? idGuard?.check(record, part) : undefined;
+      if (pending !== undefined) await pending;
+    }
+    return this.place(record, parts.key, parts.value);
   }
 
   private place(original: FetchedRecord, key: Buffer | null, value: Buffer | null): MappedRecord {

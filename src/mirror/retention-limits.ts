@@ -3,20 +3,26 @@
  * unless it sets them, so copying the topic's own configs is not enough.
  */
 
+import { UserError } from '../base/user-error.ts';
 import { Admin } from '../client/admin/admin.ts';
 import { topicResource } from '../client/admin/configs.ts';
 import type { Client } from '../client/client.ts';
+import type { FetchedRecord } from '../client/consumer/fetched-batch.ts';
+import { RetentionGuard } from '../client/copy/retention-guard.ts';
 import { errorText } from '../client/error-text.ts';
 import { checkResponse } from '../client/kafka-error.ts';
+import { topicPartitionKey } from '../client/partition-offsets.ts';
 import { withRetries } from '../client/retries.ts';
 import type { Feedback } from '../platform/feedback.ts';
+import { wallMs } from '../platform/real-time.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import type { MirrorJob } from './mirror-job.ts';
 
 type Limits = ReadonlyMap<string, string>;
 
 const POLICY = 'cleanup.policy';
-const RETENTION = ['retention.ms', 'retention.bytes'];
+const RETENTION_MS = 'retention.ms';
+const RETENTION_BYTES = 'retention.bytes';
 const BATCH_SIZE = 'max.message.bytes';
 
 export async function readLimits(
@@ -24,7 +30,7 @@ export async function readLimits(
   topic: string,
   feedback: Feedback,
 ): Promise<Limits> {
-  const keys = [POLICY, ...RETENTION, BATCH_SIZE];
+  const keys = [POLICY, RETENTION_MS, RETENTION_BYTES, BATCH_SIZE];
   // A broker may not know a new topic yet.
   return withRetries(client, async () => {
     const { errorCode, errorMessage, configs } = await new Admin(client).configs.describeOne(
@@ -46,31 +52,29 @@ export function hasPolicy(limits: Limits, policy: 'compact' | 'delete'): boolean
   return limits.get(POLICY)?.includes(policy) ?? false;
 }
 
-/** Gives a new topic the source's limits where its own are tighter. An existing topic only causes a warning. */
-export async function keepLimits(
-  { source, target, feedback }: MirrorJob,
-  topic: string,
-  isNew: boolean,
-): Promise<void> {
+/**
+ * Gives a new topic the source's limits where its own are tighter. Throws if the topic keeps a size limit or a compaction
+ * that the source lacks. `newAgeCheck` covers `retention.ms`, and the broker itself refuses a batch that is too large.
+ */
+export async function keepLimits(job: MirrorJob, topic: string, isNew: boolean): Promise<void> {
+  const { source, target, feedback } = job;
   const [original, own] = await Promise.all([
     readLimits(source, topic, feedback),
     readLimits(target, topic, feedback),
   ]);
+  if (original.size === 0) return;
   const sizeOf = (limits: Limits, name: string): number => {
     const value = Number(limits.get(name));
-    return value < 0 ? Infinity : value;
+    return value < 0 || (name !== BATCH_SIZE && !hasPolicy(limits, 'delete')) ? Infinity : value;
   };
-  const tighter = [BATCH_SIZE, ...(hasPolicy(original, 'delete') ? RETENTION : [])].filter(
+  const adds = (policy: 'compact' | 'delete'): boolean =>
+    hasPolicy(own, policy) && !hasPolicy(original, policy);
+  const tighter = [BATCH_SIZE, RETENTION_MS, RETENTION_BYTES].filter(
     (name) => sizeOf(own, name) < sizeOf(original, name),
   );
-  const addsPolicy = (['compact', 'delete'] as const).some(
-    (it) => hasPolicy(own, it) && !hasPolicy(original, it),
-  );
-  if (addsPolicy && original.has(POLICY)) tighter.push(POLICY);
+  if (adds('compact') || adds('delete')) tighter.push(POLICY);
   if (tighter.length === 0) return;
-  const textOf = (limits: Limits): string =>
-    tighter.map((name) => `${name}=${limits.get(name)}`).join(', ');
-  let reason = 'it existed before';
+  let refusal = '';
   if (isNew) {
     const changes = tighter.map(
       (name) => ({ name, operation: 'set', value: original.get(name)! }) as const,
@@ -80,10 +84,30 @@ export async function keepLimits(
       changes,
     );
     if (errorCode === ErrorCode.NONE) return;
-    reason = `your cluster refuses them: ${errorMessage ?? errorText(errorCode)}`;
+    refusal = `, and your cluster refuses a change (${errorMessage ?? errorText(errorCode)})`;
   }
-  feedback.note(
-    `warning: your topic ${topic} has ${textOf(own)}, so it can delete or refuse records that the source keeps with ` +
-      `${textOf(original)}. It did not get these configs, because ${reason}`,
+  const name = adds('compact') ? POLICY : tighter.find((it) => it === RETENTION_BYTES);
+  if (name === undefined || job.allowsExpiry) return;
+  const wanted = `${name}=${name === POLICY || hasPolicy(original, 'delete') ? original.get(name) : -1}`;
+  throw new UserError(
+    `your topic ${topic} has ${name}=${own.get(name)}, which can delete records that the source keeps${refusal}: ` +
+      `run "odradek topics alter ${topic} --config ${wanted}${job.targetOptions}", or add --allow-expiry`,
   );
+}
+
+/** Returns `RetentionGuard.admit` for the source's records, or null if the user allows their expiry. */
+export function newAgeCheck(
+  { target, allowsExpiry, targetOptions, feedback }: MirrorJob,
+  name: string,
+  isNew: boolean,
+): ((record: FetchedRecord) => Promise<void> | undefined) | null {
+  if (allowsExpiry) return null;
+  const topic = { name, isNew, clusterOptions: targetOptions, note: feedback.note };
+  const guard = new RetentionGuard(target, topic, wallMs());
+  return (record) =>
+    guard.admit(record.timestamp)?.catch((error: unknown) => {
+      if (error instanceof UserError)
+        error.message = `offset ${record.offset} of ${topicPartitionKey(record)}: ${error.message}`;
+      throw error;
+    });
 }

@@ -1,24 +1,22 @@
 /** Registers the schemas of copied records in the target's registry, and gives the records the ids that they have there. */
-import { isDeepStrictEqual } from 'node:util';
 import {
+  type Framed,
   framedPart,
   type RecordPart,
   type RecordParts,
   type SchemaId,
   withSchemaId,
 } from '../schema/core/schema-id.ts';
-import {
-  ALL_CONTEXTS,
-  contextPrefix,
-  DEFAULT_CONTEXT,
-  parseSubject,
-} from '../schema/core/subject-name.ts';
+import { contextPrefix, DEFAULT_CONTEXT, parseSubject } from '../schema/core/subject-name.ts';
 import type { RegistryClient } from '../schema/registry-client.ts';
 import { type SubjectVersion, unlessMissing } from '../schema/schema-source.ts';
 import { Serde } from '../schema/serde.ts';
+import { decodes, listCatalog, type SchemaCatalog } from './schema-catalog.ts';
 import { SubjectCopier } from './subject-copier.ts';
 
 const INT64_BYTES = 8;
+/** Matches the part of a dead letter or retry topic's name that its original topic lacks. */
+const DEAD_LETTER_SUFFIX = /[._-](?:dlt|dlq|retry)\b.*/i;
 
 export class SchemaCopier {
   readonly warnings: string[] = [];
@@ -27,8 +25,8 @@ export class SchemaCopier {
   /** The target's id for each `subject/id/mayBeNumber` of the source, or null if that id is no schema of the subject. */
   private readonly ids: Map<string, number | null> = new Map();
   private readonly subjects: SubjectCopier;
-  /** The ids that the source's registry has. Other bytes only look like an id. */
-  private knownIds: Promise<ReadonlySet<number>> | null = null;
+  /** The source's schemas. Bytes with another id only look like a record with a schema. */
+  private catalog: SchemaCatalog | null = null;
 
   /** @param isReadOnly Whether a schema that the target lacks is an error, instead of being registered. */
   constructor(source: RegistryClient, target: RegistryClient, isReadOnly: boolean = false) {
@@ -48,8 +46,13 @@ export class SchemaCopier {
   /** Returns the key or the value as it must be written to the target. */
   async translate(topic: string, record: RecordParts, part: RecordPart): Promise<Buffer | null> {
     const framed = framedPart(record, part);
-    if (framed === null || !(await this.exists(framed.schemaId))) return record[part];
-    const mayBeNumber = part === 'key' || record.value?.length === INT64_BYTES;
+    if (framed === null) return record[part];
+    this.catalog ??= await listCatalog(this.source);
+    if (typeof framed.schemaId === 'number' && !this.catalog.has(framed.schemaId))
+      return record[part];
+    const mayBeNumber =
+      record[part]!.length === INT64_BYTES ||
+      (part === 'key' && !(await this.isSchemaKey(topic, framed)));
     const key = `${topic}-${part}/${framed.schemaId}/${mayBeNumber}`;
     if (!this.ids.has(key))
       this.ids.set(key, await this.copy(topic, part, framed.schemaId, mayBeNumber));
@@ -60,29 +63,11 @@ export class SchemaCopier {
       : withSchemaId(id, framed.payload);
   }
 
-  private async exists(id: SchemaId): Promise<boolean> {
-    // A registry without contexts lists nothing for the prefix that stands for all of them.
-    this.knownIds ??= Promise.all([
-      this.listIds(''),
-      this.listIds(`&subjectPrefix=${ALL_CONTEXTS}`),
-    ]).then((lists) => new Set(lists.flat()));
-    return typeof id === 'string' || (await this.knownIds).has(id);
-  }
-
-  private async listIds(filter: string): Promise<number[]> {
-    const ids: number[] = [];
-    let previous: unknown = null;
-    for (let offset = 0; ; ) {
-      const page = await this.source.request<{ id: number }[]>(
-        'GET',
-        `/schemas?deleted=true&offset=${offset}&limit=1000${filter}`,
-      );
-      // A registry that ignores `offset` returns the same page every time.
-      if (page.length === 0 || isDeepStrictEqual(page, previous)) return ids;
-      previous = page;
-      for (const { id } of page) ids.push(id);
-      offset += page.length;
-    }
+  /** A key can consist of several numbers, so its size says too little. */
+  private async isSchemaKey(topic: string, { schemaId, payload }: Framed): Promise<boolean> {
+    const own = `${topic}-key`;
+    if (typeof schemaId === 'string' || this.ids.get(`${own}/${schemaId}/false`)) return true;
+    return decodes(await this.catalog!.find(schemaId, own), payload);
   }
 
   private async copy(
@@ -95,15 +80,15 @@ export class SchemaCopier {
     if (typeof id === 'string') return this.copyByGuid(own, id);
     await new Serde(this.source, { warn: null }).checkAmbiguity(id, own);
     const uses = (await unlessMissing(this.source.usesOf(id, own, true))) ?? [];
-    // A number, such as an int64 key, can begin with the bytes of a schema id. So an id counts only if it belongs to the
-    // topic's subject, or, unless the bytes may be a number, to a subject that is named after a record type.
+    // A number, such as an int64 key, can begin with the bytes of a schema id. So for such bytes an id counts only if it
+    // belongs to the subject of their topic, or of the topic whose dead letters they are.
     const use =
       findUse(uses, own) ??
-      uses.findLast(({ subject }) => !mayBeNumber && !/-(?:key|value)$/.test(subject));
+      findUse(uses, `${topic.replace(DEAD_LETTER_SUFFIX, '')}-${part}`) ??
+      (mayBeNumber ? undefined : uses.at(-1));
     if (use !== undefined) return (await this.subjects.copy(use)).id;
     this.warnings.push(
-      `${part}s of ${topic} begin like schema id ${id}, which does not belong to ${own}. ` +
-        'They are unchanged, so your registry may resolve that id to another schema',
+      `${part}s of ${topic} begin like schema id ${id}, which does not belong to ${own}, so they are unchanged`,
     );
     return null;
   }

@@ -50,7 +50,7 @@ export async function verifyTopic(
   );
   const parts = {
     mapper: new RecordMapper({
-      ...{ schemas: job.schemas, repartitions },
+      ...{ schemas: job.schemas, idGuard: job.idGuard, repartitions },
       ...{ sourcePartitionCount: sources.length, targetPartitionCount: copies.length },
     }),
     readSource: (range: Range) => new RangeReader(source, original, [range]),

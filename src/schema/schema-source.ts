@@ -73,7 +73,7 @@ export async function unlessMissing<Result>(request: Promise<Result>): Promise<R
 
 /** Loads the schemas that a schema references, including soft-deleted ones, each after its own references. */
 export async function loadReferences(
-  source: SchemaSource,
+  source: Pick<SchemaSource, 'versionOf'>,
   root: FoundSchema,
 ): Promise<NamedSchema[]> {
   const references: NamedSchema[] = [];

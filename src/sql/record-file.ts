@@ -1,5 +1,6 @@
 /** Writes a topic's records as a Parquet file for DuckDB, and collects the shape of their values. */
 import { isUtf8 } from 'node:buffer';
+import { excerpt } from '../base/text/excerpt.ts';
 import type { FetchedRecord } from '../client/consumer/fetched-batch.ts';
 import type { ValueType } from '../schema/core/data/value-type.ts';
 import { framedPart } from '../schema/core/schema-id.ts';
@@ -86,6 +87,11 @@ export class RecordFile {
     if (this.shape.hasOffsetsAsText)
       notes.push(
         'times with nanoseconds and a UTC offset are VARCHAR: to compare them, cast them to TIMESTAMPTZ',
+      );
+    const mixed = this.shape.mixedPaths().map((path) => path.join('.'));
+    if (mixed.length > 0)
+      notes.push(
+        `the values of ${excerpt(mixed.join(', '))} have no common type, and are read as text: cast them to compare them`,
       );
     if (this.shape.isJson)
       notes.push(

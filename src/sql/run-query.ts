@@ -15,6 +15,7 @@ import { Admin } from '../client/admin/admin.ts';
 import type { Client } from '../client/client.ts';
 import type { Feedback, ProgressLine } from '../platform/feedback.ts';
 import { loadOptionalPackage } from '../platform/optional-package.ts';
+import { checkOrdering } from './mixed-fields.ts';
 import { applyOffsets, findZoned } from './zoned-literals.ts';
 
 export type QueryJob = {
@@ -29,6 +30,8 @@ export type QueryJob = {
 };
 
 export type LoadedTopic = {
+  /** The names of the fields whose values have no common type. */
+  readonly mixedFields: readonly string[];
   /** Defines the view again, with dates and timestamps as text. Resolves to false if it has none. */
   keepTimesAsText(): Promise<boolean>;
 };
@@ -66,6 +69,7 @@ export async function runQuery(client: Client, query: string, job: QueryJob): Pr
     let hasTextTimes = false;
     const load = async (topic: string): Promise<void> => {
       loaded.push(await job.load(connection, topic));
+      await checkOrdering(connection, query, loaded.at(-1)!.mixedFields);
       if (hasTextTimes) await loaded.at(-1)!.keepTimesAsText();
     };
     const run = (): Promise<void> => withTopics(client, query, runner.run, load);
@@ -128,7 +132,6 @@ function queryRunner(
 ): { run(): Promise<void>; hasPrinted(): boolean } {
   let next = 0;
   let hasPrinted = false;
-  let hasWarned = false;
   let utcTexts: ReadonlyMap<string, string> | undefined;
   const run = async (): Promise<void> => {
     // An extracted statement can be prepared only once, even if that fails.
@@ -140,14 +143,8 @@ function queryRunner(
         throw new UserError('odradek sql does not install or load extensions');
       }
       const zoned = await applyOffsets(duckDb, connection, query, next, utcTexts);
-      if (zoned.query !== query)
-        statement = await (await connection.extractStatements(zoned.query)).prepare(next);
-      if (zoned.doubted !== undefined && !hasWarned) {
-        hasWarned = true;
-        feedback.note(
-          `DuckDB may ignore a time zone: write TIMESTAMPTZ ${zoned.doubted}, and cast text to that type`,
-        );
-      }
+      if (zoned !== query)
+        statement = await (await connection.extractStatements(zoned)).prepare(next);
       await withProgress(connection, feedback.newProgress(), async () => {
         if (next < statements.count - 1) await statement.run();
         else await onResult(await statement.stream(), () => (hasPrinted = true));

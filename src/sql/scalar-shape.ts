@@ -36,10 +36,12 @@ export class ScalarShape {
   private isDecimal = false;
   private fitsNanoseconds = true;
   private hasOffsets = false;
+  private hasNumbers = false;
 
   add(value: Scalar, declared: ValueType | undefined): void {
-    if (this.kind === 'VARCHAR') return;
+    if (this.kind === 'VARCHAR' && typeof value === 'string' && declared === undefined) return;
     const kind = this.kindOf(value, declared);
+    this.hasNumbers ||= kind === 'EXACT' || kind === 'DOUBLE';
     if (kind === this.kind) return;
     const both = [this.kind ?? kind, kind].sort().join();
     this.kind =
@@ -64,6 +66,11 @@ export class ScalarShape {
     return this.kind === 'UTC' && this.hasOffsets && this.sqlType === 'VARCHAR';
   }
 
+  /** Whether the type is VARCHAR although some values are numbers. */
+  get hasNumbersAsText(): boolean {
+    return this.hasNumbers && this.sqlType === 'VARCHAR';
+  }
+
   get isText(): boolean {
     return this.kind === 'VARCHAR';
   }
@@ -78,7 +85,7 @@ export class ScalarShape {
 
   /** Returns true only if adding a BIGINT, or a fraction of at most 15 digits, would change nothing. */
   holdsNumber(wholeDigits: number, scale: number): boolean {
-    if (this.kind !== 'EXACT') return this.isDouble;
+    if (this.kind !== 'EXACT') return this.isDouble || (this.isText && this.hasNumbers);
     return wholeDigits <= this.wholeDigits && scale <= Math.min(this.scale, GUESSED_SCALE_MAX);
   }
 

@@ -92,15 +92,14 @@ export class ShapeMatcher {
     }
     if (first === NULL[0]) return skipLiteral(bytes, at, NULL);
     if (place !== null && place.shape.type !== 'SCALAR') return NO_MATCH;
-    // A VARCHAR holds any scalar.
-    const scalars = place === null || place.shape.scalars.isText ? null : place.shape.scalars;
+    const scalars = place === null ? null : place.shape.scalars;
     if (first === QUOTE) {
       const end = this.string(at);
-      if (end === NO_MATCH || scalars === null) return end;
+      if (end === NO_MATCH || scalars === null || scalars.isText) return end;
       return scalars.holdsTime(bytes.toString('latin1', at + 1, end - 1)) ? end : NO_MATCH;
     }
     if (first !== TRUE[0] && first !== FALSE[0]) return matchNumber(bytes, at, scalars);
-    if (scalars !== null && !scalars.isBoolean) return NO_MATCH;
+    if (scalars !== null && !scalars.isBoolean && !scalars.isText) return NO_MATCH;
     return skipLiteral(bytes, at, first === TRUE[0] ? TRUE : FALSE);
   }
 

@@ -27,6 +27,7 @@ export class ValueShape {
   type: 'SCALAR' | 'STRUCT' | 'LIST' | 'JSON' | null = null;
   readonly scalars: ScalarShape = new ScalarShape();
   element: ValueShape | null = null;
+  private hasSeveralTypes = false;
   private readonly depth: number;
   private readonly budget: { shapes: number };
 
@@ -45,7 +46,8 @@ export class ValueShape {
     if (value === null || this.type === 'JSON') return;
     const isScalar = typeof value !== 'object' || value instanceof JsonNumber;
     const type = isScalar ? 'SCALAR' : Array.isArray(value) ? 'LIST' : 'STRUCT';
-    this.type = type === (this.type ?? type) ? type : 'JSON';
+    this.hasSeveralTypes = type !== (this.type ?? type);
+    this.type = this.hasSeveralTypes ? 'JSON' : type;
     if (this.type === 'SCALAR') this.scalars.add(value as Scalar, declared);
     else if (this.type === 'LIST') {
       this.element ??= new ValueShape(this);
@@ -61,6 +63,13 @@ export class ValueShape {
 
   get hasOffsetsAsText(): boolean {
     return this.parts.some((it) => it.hasOffsetsAsText);
+  }
+
+  /** Returns the paths of the fields that DuckDB compares as text, although not all their values are text. */
+  mixedPaths(path: readonly string[] = []): (readonly string[])[] {
+    if (this.hasSeveralTypes || this.scalars.hasNumbersAsText) return [path];
+    if (this.type === 'LIST') return this.element!.mixedPaths(path);
+    return [...this.fields].flatMap(([name, shape]) => shape.mixedPaths([...path, name]));
   }
 
   private get parts(): (ScalarShape | ValueShape)[] {

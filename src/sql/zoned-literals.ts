@@ -4,10 +4,14 @@
  * is first prepared with parameters in place of the literals, whose types DuckDB then reports.
  */
 import type * as DuckDb from '@duckdb/node-api';
+import { UserError } from '../base/user-error.ts';
 
 /** Matches comments and quoted names, to pass over their apostrophes, and strings. A type that needs no help is included. */
-const TOKEN =
-  /--[^\n]*|\/\*.*?\*\/|"[^"]*"|(?:\b(?:timestamptz|date|with\s+time\s+zone)\s*)?(?:(?:'[^']*')+|\$\$.*?\$\$)/gis;
+const TOKEN = new RegExp(
+  String.raw`--[^\n]*|/\*.*?\*/|"[^"]*"|(?:\b(?:timestamptz|date|varchar|with\s+time\s+zone)\s*)?` +
+    String.raw`(?:(?:'[^']*')+|\$\$.*?\$\$)(?:\s*::\s*(?:timestamptz|varchar)\b)?`,
+  'gis',
+);
 /** Matches a string with a date, a time and something more, which DuckDB may take for a zone. */
 const MAYBE_ZONED = /^['$]+\s*\d{4}\D\d\d?\D\d\d?[T\s]+\d\d?:[\d:]+(\.\d+)?\s*(?:[+-]\d|[a-z]{2})/i;
 /** Such a cast also drops the offsets of text in the records, so shifting only the literal would break a comparison. */
@@ -15,21 +19,18 @@ const EXPLICIT_CAST =
   /(?:::\s*|\bas\s+(?=\w+\s*(?:[()[]|without\b)))(?:timestamp(?:_[mn]?s)?|datetime)\b(?!\s+with\b)/i;
 const WITHOUT_ZONE = /^TIMESTAMP(?:_[MN]?S)?$/;
 
-export type ZonedQuery = {
-  readonly query: string;
-  /** A literal whose offset may be ignored. */
-  readonly doubted: string | undefined;
-};
-
-/** Returns the query in which the statement at `index`, whose tables must exist, has its TIMESTAMP literals in UTC. */
+/**
+ * Returns the query in which the statement at `index`, whose tables must exist, has its TIMESTAMP literals in UTC.
+ * @throws UserError If the type of a literal is unknown, so that DuckDB may ignore its offset.
+ */
 export async function applyOffsets(
   { DuckDBTypeId }: typeof DuckDb,
   connection: DuckDb.DuckDBConnection,
   query: string,
   index: number,
   utcTexts: ReadonlyMap<string, string>,
-): Promise<ZonedQuery> {
-  if (utcTexts.size === 0) return { query, doubted: undefined };
+): Promise<string> {
+  if (utcTexts.size === 0) return query;
   const replaceZoned = (replace: (text: string, parameter: string) => string): string =>
     query.replace(TOKEN, (token: string, at: number) =>
       utcTexts.has(token) ? replace(token, `at${at}`) : token,
@@ -37,13 +38,14 @@ export async function applyOffsets(
   const probe = replaceZoned((_, parameter) => ` $${parameter} `);
   const hasCast = EXPLICIT_CAST.test(query.replace(TOKEN, ' '));
   const types = hasCast ? null : await parameterTypes(connection, probe, index);
-  let doubted: string | undefined;
-  const converted = replaceZoned((text, parameter) => {
+  return replaceZoned((text, parameter) => {
     const type = types === null ? DuckDBTypeId.INVALID : types.get(parameter);
-    if (type === DuckDBTypeId.INVALID) doubted ??= text;
+    if (type === DuckDBTypeId.INVALID)
+      throw new UserError(
+        `DuckDB may ignore a time zone: write TIMESTAMPTZ ${text} and cast text to that type, or write VARCHAR ${text}`,
+      );
     return type !== undefined && WITHOUT_ZONE.test(DuckDBTypeId[type]) ? utcTexts.get(text)! : text;
   });
-  return { query: converted, doubted };
 }
 
 /** Returns null for a statement that cannot have parameters, such as CREATE VIEW, or one with `TIMESTAMP '…'`. */
@@ -71,7 +73,7 @@ export async function findZoned(
   const utcTexts = new Map<string, string>();
   for (const token of new Set(query.match(TOKEN))) {
     const [start, fraction = ''] = MAYBE_ZONED.exec(token) ?? [];
-    if (start === undefined) continue;
+    if (start === undefined || /\w$/.test(token)) continue;
     const whole = token.replace(fraction, '');
     const utc = `TRY_CAST(${whole} AS TIMESTAMPTZ)::TIMESTAMP`;
     const result = await connection.runAndReadAll(

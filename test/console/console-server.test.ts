@@ -200,7 +200,10 @@ it('merges partitions by timestamp, and skips no record between pages', async ()
   const lines = Array.from({ length: 120 }, (_, i) => {
     return JSON.stringify({ value: `${i}`, partition: partitionOf(i), timestamp: 1000 + i });
   });
-  await runCommand(['produce', 'mixed', '--json-input', ...place], [Buffer.from(lines.join('\n'))]);
+  await runCommand(
+    ['produce', 'mixed', '--json-input', '--allow-expiry', ...place],
+    [Buffer.from(lines.join('\n'))],
+  );
   for (const direction of ['older', 'newer'] as const) {
     const seen: string[] = [];
     let cursor: string | null = '';

@@ -4,17 +4,24 @@ import { UserError } from '../../base/user-error.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
 import { Admin } from '../../client/admin/admin.ts';
 import type { Client } from '../../client/client.ts';
+import { checkTopic } from '../../mirror/check-topic.ts';
 import { copyTopic, type TopicCopy } from '../../mirror/copy-topic.ts';
 import type { MirrorJob } from '../../mirror/mirror-job.ts';
+import { hasSchemasTopic, listCatalog, readCatalog } from '../../mirror/schema-catalog.ts';
 import { SchemaCopier } from '../../mirror/schema-copier.ts';
+import { SchemaIdGuard } from '../../mirror/schema-id-guard.ts';
 import { verifyTopic } from '../../mirror/verify-topic.ts';
 import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts';
 import { EARLIEST_TIMESTAMP } from '../../protocol/list-offsets-timestamps.ts';
 import { RegistryClient } from '../../schema/registry-client.ts';
-import type { ConnectionOptions } from '../client-options.ts';
+import { type ConnectionOptions, clusterOptionsOf } from '../client-options.ts';
 import { addNameSuggestion } from '../name-suggestions.ts';
 import { FEEDBACK, printLine, printNote } from '../output.ts';
-import { findRegistry, type RegistryOptions } from '../schemas/registry-client.ts';
+import {
+  findKnownRegistry,
+  findRegistry,
+  type RegistryOptions,
+} from '../schemas/registry-client.ts';
 import { parseDuration, parseSince } from '../times.ts';
 import { parseTopics, selectTopics } from '../topic-selection.ts';
 import { useClient } from '../use-client.ts';
@@ -27,9 +34,13 @@ export type CopyOptions = ConnectionOptions &
     readonly since?: string;
     readonly wait?: string;
     readonly repartition?: boolean;
+    readonly keepSchemaIds?: boolean;
+    readonly allowExpiry?: boolean;
     readonly verify?: boolean;
     readonly clusters?: readonly string[];
   };
+
+type Registries = { readonly source: RegistryClient; readonly target: RegistryClient };
 
 /** The default `transaction.timeout.ms`, and the interval in which a coordinator aborts such transactions. */
 const TRANSACTION_WAIT_MS = 70_000;
@@ -37,13 +48,15 @@ const TRANSACTION_WAIT_MS = 70_000;
 export async function copyTopics(words: readonly string[], options: CopyOptions): Promise<void> {
   if (options.clusters !== undefined)
     throw new UserError('--clusters applies to a properties file, not to --from');
-  if (options.registry !== undefined && options.fromRegistry === undefined) {
-    throw new UserError('--registry needs --from-registry, from which the schemas are copied');
-  }
   const sinceMs =
     options.since === undefined ? EARLIEST_TIMESTAMP : parseSince(options.since, Date.now());
   const waitMs = options.wait === undefined ? TRANSACTION_WAIT_MS : parseDuration(options.wait);
-  const schemas = await newSchemaCopier(options);
+  const registries = await findRegistries(options);
+  const isShared = registries !== null && registries.source.url === registries.target.url;
+  const schemas =
+    registries === null || isShared
+      ? null
+      : new SchemaCopier(registries.source, registries.target, options.verify);
   const from = {
     bootstrapServer: options.from,
     commandConfig: options.fromConfig,
@@ -56,12 +69,19 @@ export async function copyTopics(words: readonly string[], options: CopyOptions)
         source,
         target,
         schemas,
+        idGuard:
+          isShared || options.keepSchemaIds
+            ? null
+            : await newIdGuard(source, target, registries, options),
+        allowsExpiry: options.allowExpiry === true,
+        targetOptions: clusterOptionsOf(options),
         sinceMs,
         waitMs,
         repartitions: options.repartition === true,
         feedback: FEEDBACK,
       };
-      for (const topic of topics) await checkTarget(target, topic, options);
+      for (const topic of topics)
+        await checkTopic(job, topic, await checkTarget(target, topic, options));
       await (options.verify === true ? verifyAll(job, topics) : copyAll(job, topics));
     }),
   );
@@ -106,29 +126,45 @@ async function findTopics(
   });
 }
 
-async function newSchemaCopier(options: CopyOptions): Promise<SchemaCopier | null> {
+async function findRegistries(options: CopyOptions): Promise<Registries | null> {
   if (options.fromRegistry === undefined) return null;
   const loginHint = 'put NAME:PASSWORD@ into --from-registry';
   const source = new RegistryClient({ url: options.fromRegistry, loginHint });
-  const target = await findRegistry(options);
-  if (source.url !== target.url) return new SchemaCopier(source, target, options.verify);
-  throw new UserError(
-    `${source.url} is both --from-registry and your registry: ` +
-      'name yours with --registry, or omit --from-registry if the clusters share it',
-  );
+  return { source, target: await findRegistry(options) };
 }
 
-/** Throws if the target's topic is the original itself, or has records that a second copy would repeat. */
+/** Returns null if the target has no registry. A default port is no evidence of one. */
+async function newIdGuard(
+  source: Client,
+  target: Client,
+  given: Registries | null,
+  options: CopyOptions,
+): Promise<SchemaIdGuard | null> {
+  const registry = given?.target ?? (await findKnownRegistry(options));
+  if (registry === null && !(await hasSchemasTopic(target))) return null;
+  const loadCatalogs = () =>
+    Promise.all([
+      given === null ? readCatalog(source) : listCatalog(given.source),
+      registry === null ? readCatalog(target) : listCatalog(registry),
+    ]);
+  return new SchemaIdGuard(loadCatalogs, given !== null);
+}
+
+/**
+ * Returns whether the command will write to a topic that exists. Throws if that is the original itself, or has records
+ * that a second copy would repeat.
+ */
 async function checkTarget(
   target: Client,
   original: MetadataResponseTopic,
-  { verify: verifies, bootstrapServer, commandConfig }: CopyOptions,
-): Promise<void> {
+  options: CopyOptions,
+): Promise<boolean> {
+  const verifies = options.verify === true;
   const name = original.name!;
   const existing = (await target.fetchMetadata([name])).topics[0]!;
   if (existing.partitions.length === 0) {
     if (verifies) throw new UserError(`your cluster has no topic ${name} to verify`);
-    return;
+    return false;
   }
   if (existing.topicId !== ZERO_UUID && existing.topicId === original.topicId) {
     throw new UserError(
@@ -136,14 +172,12 @@ async function checkTarget(
         ', or use odradek resend within one cluster',
     );
   }
-  if (verifies) return;
+  if (verifies) return false;
   const partitions = existing.partitions.map(({ partitionIndex }) => partitionIndex);
   const { start, end } = await new Admin(target).offsets.bounds(existing, partitions);
-  if (partitions.every((partition) => start.get(partition) === end.get(partition))) return;
+  if (partitions.every((partition) => start.get(partition) === end.get(partition))) return true;
   // Without these options, the command would delete the topic of the default broker, which may be the source.
-  const cluster =
-    (bootstrapServer === undefined ? '' : ` -b ${bootstrapServer}`) +
-    (commandConfig === undefined ? '' : ` --command-config ${commandConfig}`);
+  const cluster = clusterOptionsOf(options);
   throw new UserError(
     `your topic ${name} already has records: to replace them, first run odradek topics delete ${name}${cluster}`,
   );

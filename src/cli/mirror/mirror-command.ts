@@ -41,6 +41,11 @@ export function addMirror(program: Command): void {
       "your schema registry (default: $SCHEMA_REGISTRY_URL, then the broker's, then http://127.0.0.1:8081)",
     )
     .option(
+      '--keep-schema-ids',
+      'with --from: copy schema ids unchanged, even if they may mean other schemas in your registry',
+    )
+    .option('--allow-expiry', 'with --from: copy records that your topic may delete at once')
+    .option(
       '--repartition',
       "with --from: put each record in the partition that Java's producer chooses for its key",
     )

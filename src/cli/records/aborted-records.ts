@@ -1,7 +1,7 @@
 /** Lets `odradek consume` label the aborted records that it prints without `--read-committed`. */
 import type { Client } from '../../client/client.ts';
 import { FetchedBatch, type FetchedRecord } from '../../client/consumer/fetched-batch.ts';
-import { labelTransactions } from '../../client/consumer/transaction-labels.ts';
+import { TransactionLabeller } from '../../client/consumer/transaction-labels.ts';
 import { KafkaError } from '../../client/kafka-error.ts';
 import { topicPartitionKey } from '../../client/partition-offsets.ts';
 import { printNote } from '../output.ts';
@@ -12,9 +12,10 @@ type Printer = Pick<ConsumePlan, 'prepare' | 'print'>;
 /** Adds the labels to what `printer` receives, and prints one note for each kind of label. */
 export function withTransactionLabels(observer: Client, printer: Printer): Printer {
   const noted = new Set<string>();
+  const labeller = new TransactionLabeller(observer);
   return {
     async prepare(records) {
-      await labelTransactions(observer, transactionalBatches(records)).catch((error: unknown) => {
+      await labeller.label(transactionalBatches(records)).catch((error: unknown) => {
         // The consumer has passed these records, so they must be printed even if their leader has just failed.
         if (!(error instanceof KafkaError)) throw error;
       });

@@ -6,7 +6,7 @@ import { Consumer } from '../../client/consumer/consumer.ts';
 import { LogTruncationError } from '../../client/consumer/consumer-errors.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import { UnavailableError } from '../../client/kafka-error.ts';
-import type { Position } from '../../client/partition-offsets.ts';
+import type { Position, Range } from '../../client/partition-offsets.ts';
 import { type PartitionWithLeader, topicPartitionKey } from '../../client/partition-offsets.ts';
 import { sleep } from '../../platform/timers.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -32,6 +32,8 @@ export type ConsumePlan = {
   /** Stops when no record has arrived for this long. */
   readonly idleMsMax: number;
   readonly isCommittedOnly: boolean;
+  /** Replaces the note about the offsets that open transactions hide, with `isCommittedOnly` and `endsAtEnd`. */
+  readonly onUnstable?: (ranges: readonly Range[]) => void;
   /** Selects the records to print, after `prepare`. The default is all records. */
   readonly isWanted?: (record: FetchedRecord) => boolean;
   /** Loads what `print` needs for these records, such as their schemas. */
@@ -235,7 +237,7 @@ class ConsumeLoop {
       const start = isInitial ? this.plan.start : ({ kind: 'earliest' } as const);
       const { endsAtEnd, isCommittedOnly } = this.plan;
       const bounds = await (endsAtEnd && isCommittedOnly
-        ? findStableBounds(this.client, some, start)
+        ? findStableBounds(this.client, some, start, this.plan.onUnstable)
         : findBounds(this.client, some, start, isCommittedOnly));
       for (const { topic, partition } of some) {
         const name = topicPartitionKey({ topic, partition });

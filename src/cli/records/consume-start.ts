@@ -6,6 +6,7 @@ import { checkResponse } from '../../client/kafka-error.ts';
 import {
   listOffsetsAt,
   type PartitionWithLeader,
+  type Range,
   topicPartitionKey,
 } from '../../client/partition-offsets.ts';
 import { isRetriable } from '../../protocol/error-codes.ts';
@@ -125,23 +126,33 @@ export async function findBounds(
   );
 }
 
-/** Like `findBounds` for a read_committed reader that stops at the end. Prints a note if that leaves records unread. */
+/**
+ * Like `findBounds` for a read_committed reader that stops at the end. `onUnstable` receives the offsets from the first
+ * open transaction of each partition on, which that leaves unread.
+ */
 export async function findStableBounds(
   client: Client,
   partitions: readonly PartitionWithLeader[],
   start: Start,
+  onUnstable: (ranges: readonly Range[]) => void = noteUnstable,
 ): Promise<Map<string, Bounds>> {
   // The high watermarks come first, so that a new record does not look like a hidden one.
   const all = await findBounds(client, partitions, { kind: 'latest' }, false);
-  const stable = await findBounds(client, partitions, start, true);
-  const [first, ...others] = [...stable].filter(
-    ([name, { end }]) => end < (all.get(name)?.end ?? 0),
-  );
-  if (first === undefined) return stable;
-  const [name, { end }] = first;
+  const answered = partitions.filter((it) => all.has(topicPartitionKey(it)));
+  const stable = await findBounds(client, answered, start, true);
+  const unstable = answered.flatMap(({ topic, partition }) => {
+    const name = topicPartitionKey({ topic, partition });
+    const [first, end] = [stable.get(name)?.end ?? Infinity, all.get(name)!.end];
+    return first < end ? [{ topic, partition, start: first, end }] : [];
+  });
+  if (unstable.length > 0) onUnstable(unstable);
+  return stable;
+}
+
+function noteUnstable([first, ...others]: readonly Range[]): void {
   const more = others.length === 0 ? '' : `; ${others.length} more partition(s) have one too`;
   printNote(
-    `${name} is read only up to offset ${end} of ${all.get(name)!.end}, where an open transaction begins${more}`,
+    `${topicPartitionKey(first!)} is read only up to offset ${first!.start} of ${first!.end}, ` +
+      `where an open transaction begins${more}`,
   );
-  return stable;
 }

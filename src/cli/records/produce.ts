@@ -1,26 +1,25 @@
 /** `odradek produce`: produces records from the arguments, from a file, or from the lines of standard input. */
 
 import { statSync } from 'node:fs';
-import { messageOf } from '../../base/error-message.ts';
 import { UserError } from '../../base/user-error.ts';
 import type { Client } from '../../client/client.ts';
+import { RetentionGuard } from '../../client/copy/retention-guard.ts';
 import { UnavailableError } from '../../client/kafka-error.ts';
 import { Producer } from '../../client/producer/producer.ts';
 import type { ProducerOptions, ProducerRecord } from '../../client/producer/producer-types.ts';
-import { findExpiry } from '../../client/record-expiry.ts';
 import type { CsvOptions } from '../../csv/csv-table.ts';
 import { DATA_FILE_BYTES_MAX, readUserFile, readUserText } from '../../platform/files/user-file.ts';
 import { nowMs } from '../../platform/real-time.ts';
-import { waitAtMost } from '../../platform/timers.ts';
 import { CompressionType, findCompressionType } from '../../protocol/compression/compression.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts';
 import type { RecordHeader } from '../../protocol/records/record-cursor.ts';
 import { topicSubject } from '../../schema/core/subject-strategy.ts';
+import { clusterOptionsOf } from '../client-options.ts';
 import { splitKeyValue } from '../key-values.ts';
 import { suggestName } from '../name-suggestions.ts';
 import { type OutputOptions, printJson, printNote } from '../output.ts';
-import { type LineParser, produceInput } from './produce-input.ts';
+import { type LineParser, produceInput, type WaitingLineParser } from './produce-input.ts';
 import { type ParsedRecord, parseRecordJson } from './record-json.ts';
 import { decodeBytes, decodeText, type Encoding, toByteText, withEscapes } from './record-text.ts';
 import type { RecordEncoder, SchemaOptions } from './schema-encoder.ts';
@@ -46,11 +45,16 @@ export type ProduceOptions = OutputOptions &
     readonly csv?: boolean | undefined;
     /** Whether keys and values are JSON that is encoded with the topic's registered schemas. */
     readonly schema?: boolean | undefined;
+    readonly allowExpiry?: boolean | undefined;
     readonly quiet?: boolean | undefined;
   };
 
+type Target = Pick<RetentionGuard, 'admit'> & {
+  /** Creates the topic if it is missing. It must precede `admit`. */
+  open(): Promise<Producer>;
+};
+
 const TIMEOUT_MS = 30_000;
-const EXPIRY_CHECK_MS = 3000;
 /** How many bytes of an invalid line its error message shows. */
 const SHOWN_BYTES = 100;
 
@@ -67,55 +71,37 @@ export async function produceRecords(
     compressionType: parseCompression(options.compression),
     timeoutMs: TIMEOUT_MS,
   };
-  const open = (): Promise<Producer> =>
-    options.quiet === true
-      ? openProducer(client, topicName, producerOptions)
-      : notingCreation(client, topicName, () => openProducer(client, topicName, producerOptions));
-  const startMs = Date.now();
-  let oldestMs = options.jsonInput === true ? startMs : (options.timestamp ?? startMs);
-  const onRecord = ({ timestampMs }: ProducerRecord): void => {
-    oldestMs = Math.min(oldestMs, timestampMs);
-  };
+  const target = newTarget(client, topicName, producerOptions, options);
   const producer = await (options.csv === true
-    ? appendRows(client, topicName, values, options, open)
-    : appendValues(topicName, values, options, open, onRecord));
+    ? appendRows(client, topicName, values, options, target)
+    : appendValues(topicName, values, options, target));
   await producer.flush();
   report(producer, topicName, options);
-  if (producer.deliveries(topicName).size > 0)
-    await warnOfExpiry(client, topicName, oldestMs, startMs);
 }
 
-/** The records are written, so a check that fails or takes long must not make a script send them again. */
-async function warnOfExpiry(
+function newTarget(
   client: Client,
-  topic: string,
-  oldestMs: number,
-  wallMs: number,
-): Promise<void> {
-  const check = findExpiry(client, topic, oldestMs, wallMs).then((expiry) => {
-    if (expiry?.isAssumed === false)
-      printNote(`odradek: warning: topic ${topic} has a record ${expiry.text}`);
-  });
-  const failure = await waitAtMost(check, EXPIRY_CHECK_MS).then(
-    (isDone) => (isDone ? null : 'DescribeConfigs timed out'),
-    messageOf,
-  );
-  if (failure !== null)
-    printNote(`odradek: warning: cannot check whether retention keeps the records: ${failure}`);
-}
-
-/** Says so if `open` creates the topic, because its name may be misspelled. */
-async function notingCreation(
-  client: Client,
-  topic: string,
-  open: () => Promise<Producer>,
-): Promise<Producer> {
-  const { topics } = await client.fetchMetadata([topic]);
-  if (topics[0]?.errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return open();
-  const suggestion = await suggestName(client, 'topic', topic);
-  const producer = await open();
-  printNote(`created topic ${topic}${suggestion}`);
-  return producer;
+  name: string,
+  producerOptions: ProducerOptions,
+  options: ProduceOptions,
+): Target {
+  const startMs = Date.now();
+  const note = options.quiet === true ? () => {} : printNote;
+  let guard: RetentionGuard | null = null;
+  return {
+    async open() {
+      const { topics } = await client.fetchMetadata([name]);
+      const isNew = topics[0]?.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+      // The name of a new topic may be misspelled.
+      const suggestion = isNew && !options.quiet ? await suggestName(client, 'topic', name) : '';
+      const producer = await openProducer(client, name, producerOptions);
+      if (isNew) note(`created topic ${name}${suggestion}`);
+      const topic = { name, isNew, note, clusterOptions: clusterOptionsOf(options) };
+      if (options.allowExpiry !== true) guard = new RetentionGuard(client, topic, startMs);
+      return producer;
+    },
+    admit: (timestampMs) => guard?.admit(timestampMs),
+  };
 }
 
 /** With `--csv`, the values are the names of files. */
@@ -124,7 +110,7 @@ async function appendRows(
   topic: string,
   paths: readonly string[],
   options: ProduceOptions,
-  open: () => Promise<Producer>,
+  target: Target,
 ): Promise<Producer> {
   // Without this check, the command would wait for standard input and produce it to a topic named after the file.
   if (
@@ -147,7 +133,11 @@ async function appendRows(
       return encoder?.encode(record) ?? record;
     },
     types: encoder,
-    openProducer: open,
+    async openProducer() {
+      const producer = await target.open();
+      await target.admit(common.timestampMs);
+      return producer;
+    },
     loadRules: () => loadTopicRules(client, topic, parseCompression(options.compression)),
   });
 }
@@ -156,27 +146,27 @@ async function appendValues(
   topicName: string,
   values: readonly string[],
   options: ProduceOptions,
-  open: () => Promise<Producer>,
-  onRecord: (record: ProducerRecord) => void,
+  target: Target,
 ): Promise<Producer> {
   const file = options.file === undefined ? null : readValue(options.file, options);
   warnOfFileName(values);
   const encoder = await loadEncoder(topicName, options);
   const parseLine = encoder === null ? lineParser(options) : encodingParser(options, encoder);
   let lastPartition = 0;
-  const parse: LineParser = (line, lineNumber) => {
+  const parse: WaitingLineParser = (line, lineNumber) => {
     const record = parseLine(line, lineNumber);
     lastPartition = record?.partition ?? 0;
-    if (record !== null) onRecord(record);
-    return record;
+    return record && (target.admit(record.timestampMs)?.then(() => record) ?? record);
   };
-  const producer = await open();
+  const producer = await target.open();
   if (file !== null) {
     const record = { ...recordOf(options), value: file };
+    await target.admit(record.timestampMs);
     producer.append(topicName, encoder?.encode(record) ?? record);
   } else if (values.length > 0) {
-    const records = values.map((value) => parse(Buffer.from(value), 0));
-    for (const record of records) if (record !== null) producer.append(topicName, record);
+    const records = values.flatMap((value) => parseLine(Buffer.from(value), 0) ?? []);
+    for (const { timestampMs } of records) await target.admit(timestampMs);
+    for (const record of records) producer.append(topicName, record);
   } else {
     if (process.stdin.isTTY) printNote('enter one record per line; end with Ctrl-D');
     const isJson = options.jsonInput === true || options.schema === true;
@@ -295,8 +285,8 @@ async function loadEncoder(
 }
 
 /** Returns a parser that encodes each record with its schema. It skips blank lines, unless `--null-value` is empty. */
-function encodingParser(options: ProduceOptions, { encode }: RecordEncoder): LineParser {
-  const parse = lineParser(options);
+function encodingParser(options: ProduceOptions, { encode, keyType }: RecordEncoder): LineParser {
+  const parse = lineParser(options, keyType === null ? ['value'] : ['key', 'value']);
   return (line, lineNumber) => {
     const isBlank = lineNumber > 0 && line.toString('latin1').trim() === '';
     if (isBlank && options.nullValue !== '') return null;
@@ -305,7 +295,8 @@ function encodingParser(options: ProduceOptions, { encode }: RecordEncoder): Lin
   };
 }
 
-function lineParser(options: ProduceOptions): LineParser {
+/** @param encodedParts The parts of a record that a schema encodes afterwards. */
+function lineParser(options: ProduceOptions, encodedParts: readonly string[] = []): LineParser {
   const common = recordOf(options);
   const now = (): number => options.timestamp ?? Date.now();
   if (options.jsonInput === true) {
@@ -322,8 +313,11 @@ function lineParser(options: ProduceOptions): LineParser {
       const { encoding, isEncodingGiven } = options;
       const record = parseRecordJson(line, encoding, defaults, { isEncodingGiven, warn });
       if (record === null) return null;
-      warn(importWarning(record, options));
-      if (record.transaction === 'aborted') return null;
+      if (record.transaction === 'aborted') {
+        warn('aborted records are skipped: remove their field "transaction" to produce them');
+        return null;
+      }
+      checkImport(record, encodedParts);
       return {
         ...record,
         partition: options.repartition === true ? null : (common.partition ?? record.partition),
@@ -350,18 +344,23 @@ function lineParser(options: ProduceOptions): LineParser {
   };
 }
 
-/** Says how the produced record differs from the one that was exported, if it does. */
-function importWarning(
-  { transaction, isDecoded }: ParsedRecord,
-  { schema }: ProduceOptions,
-): string | null {
-  if (transaction === 'aborted')
-    return 'aborted records are skipped: remove their field "transaction" to produce them';
-  if (isDecoded && schema !== true)
-    return 'decoded keys or values are produced as text, not as they were stored: add --schema, or export without decoding';
-  return transaction === undefined
-    ? null
-    : 'records of undecided transactions are produced, although those may still abort';
+/** Throws if the produced record could differ from the one that was exported. */
+function checkImport(
+  { transaction, decoded }: ParsedRecord,
+  encodedParts: readonly string[],
+): void {
+  if (transaction === 'undecided')
+    throw new UserError(
+      "the record's transaction was open during the export, and may have aborted: " +
+        'export it again, or remove the field "transaction" to produce it',
+    );
+  const part = decoded?.find((it) => !encodedParts.includes(it));
+  if (part === undefined) return;
+  const remedy = encodedParts.length === 0 ? 'add --schema' : `register a ${part} schema`;
+  throw new UserError(
+    `the ${part} was decoded for the export: export it without decoding, ${remedy}, ` +
+      'or remove the field "decoded" to produce it as text',
+  );
 }
 
 /** Returns a record with the key, headers, timestamp and partition that the options set for all records. */

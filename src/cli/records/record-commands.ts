@@ -108,6 +108,7 @@ export function addProduce(program: Command): void {
       'read each line as JSON: {"key", "value", "headers", "partition", "timestamp"}',
     )
     .option('--repartition', 'with --json-input: ignore "partition", and choose it by the key')
+    .option('--allow-expiry', "produce records that are older than the topic's retention")
     .option(
       '--schema',
       "read keys and values as JSON and encode them with the latest schemas of the topic's subjects",

@@ -33,8 +33,8 @@ const KCAT_FIELDS: ReadonlyMap<string, string> = new Map([
 const KCAT_START = /^\{"topic":.*"payload":/s;
 
 export type ParsedRecord = ProducerRecord & {
-  /** Whether the export has replaced the stored key or value with its decoded text. */
-  readonly isDecoded?: true;
+  /** The parts in which the export has replaced the stored bytes with their decoded text. */
+  readonly decoded?: readonly string[];
   readonly transaction?: TransactionLabel;
 };
 
@@ -79,13 +79,14 @@ export function parseRecordJson(
   const format = formatOf(fields, isKcat, isText ? encoding : 'latin1', options);
   const key = partOf(fields, 'key', format.encodingOf('key'), format);
   const transaction = choiceOf(fields, 'transaction', ['aborted', 'undecided']);
+  const decoded = partsOf(fields, 'decoded');
   return {
     key: key === undefined ? defaults.key : key,
     value: partOf(fields, 'value', format.encodingOf('value'), format) ?? null,
     headers: headersOf(fields.get('headers') ?? 'null', format),
     timestampMs: timestampOf(fields.get('timestamp') ?? 'null') ?? defaults.timestampMs,
     partition: partitionOf(fields.get('partition') ?? 'null'),
-    ...(partsOf(fields, 'decoded').length > 0 && { isDecoded: true }),
+    ...(decoded.length > 0 && { decoded }),
     ...(transaction && { transaction }),
   };
 }

@@ -26,6 +26,8 @@ export class SchemaRecords {
   /** The types of the values of those records, by schema id and Protobuf message. */
   private readonly types: Map<string, ValueType> = new Map();
   private hasWarned = false;
+  /** Whether a registry's error response fails the command, instead of leaving records undecoded. */
+  needsEverySchema: boolean = false;
 
   /** @param parts The parts of a record that are decoded. */
   static async open(
@@ -129,7 +131,7 @@ export class SchemaRecords {
       return await this.serde.writerOf(id, subject);
     } catch (error) {
       // The registry may refuse one schema and serve the others.
-      if (error instanceof RegistryResponseError) return error.message;
+      if (error instanceof RegistryResponseError && !this.needsEverySchema) return error.message;
       throw error;
     }
   }

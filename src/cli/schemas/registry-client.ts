@@ -2,7 +2,13 @@
 
 import { readUserPem } from '../../platform/files/user-file.ts';
 import { RegistryClient } from '../../schema/registry-client.ts';
-import { brokerCaFile, findServiceUrl, type Lookup } from '../broker-services.ts';
+import {
+  askForServices,
+  brokerCaFile,
+  chooseUrl,
+  findServiceUrl,
+  type Lookup,
+} from '../broker-services.ts';
 import type { ConnectionOptions } from '../client-options.ts';
 import { httpUrl } from '../option-values.ts';
 import { parseUser } from '../user-argument.ts';
@@ -21,6 +27,15 @@ export async function findRegistry(
   const registry = named || (await findServiceUrl('schemaRegistryUrl', options, lookup));
   const tlsCa = named ? options.tlsCa : brokerCaFile(options);
   return registryOf({ ...options, registry, tlsCa }, lookup.timeoutMs);
+}
+
+/** Like `findRegistry`, but returns null instead of guessing an address. */
+export async function findKnownRegistry(options: RegistryOptions): Promise<RegistryClient | null> {
+  if (options.registry || process.env['SCHEMA_REGISTRY_URL']?.trim()) return findRegistry(options);
+  const services = await askForServices(options);
+  const { url, doubt } = chooseUrl('schemaRegistryUrl', services, options.user !== undefined);
+  if (url === null || doubt !== null) return null;
+  return registryOf({ ...options, registry: url, tlsCa: brokerCaFile(options) });
 }
 
 export function registryOf(

@@ -6,7 +6,9 @@ import { join } from 'node:path';
 import type { DuckDBConnection } from '@duckdb/node-api';
 import { UserError } from '../../base/user-error.ts';
 import type { Client } from '../../client/client.ts';
-import { partitionsWithLeaders } from '../../client/partition-offsets.ts';
+import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
+import { committedBatches } from '../../client/consumer/transaction-markers.ts';
+import { partitionsWithLeaders, type Range } from '../../client/partition-offsets.ts';
 import { TEMPORARY_VARIABLE } from '../../platform/files/temporary-files.ts';
 import { RecordFile } from '../../sql/record-file.ts';
 import type { LoadedTopic } from '../../sql/run-query.ts';
@@ -35,13 +37,47 @@ export async function loadTopic(
   directory: string,
   reading: LoadOptions,
 ): Promise<LoadedTopic> {
-  const { start, isCommittedOnly, schemas } = reading;
-  const partitions = partitionsWithLeaders(await client.getTopic(topic, false));
-  const bounds = await findBounds(client, partitions, start, isCommittedOnly);
-  const offsetCount = [...bounds.values()].reduce((sum, it) => sum + it.end - it.start, 0);
   // Not every topic name is a valid file name.
   const path = join(directory, `${randomUUID()}.parquet`);
   const file = new RecordFile((bytes) => appendTo(path, bytes), reading.encoding);
+  await copyRecords(client, topic, file, reading);
+  file.finish();
+  const { sql, renamed } = topicViewSql(topic, path, file.shape);
+  await connection.run(sql);
+  const renames = Array.from(
+    renamed,
+    ([from, to]) => `the values have a field ${from}, so the other column of that name is ${to}`,
+  );
+  for (const note of [...file.notes(reading.schemas !== null), ...renames])
+    printNote(`${topic}: ${printableText(note)}`);
+  return {
+    mixedFields: file.shape.mixedPaths().map((it) => it.at(-1)!),
+    keepTimesAsText: async () => {
+      const hasTimes = file.shape.keepTimesAsText();
+      if (hasTimes) await connection.run(topicViewSql(topic, path, file.shape).sql);
+      return hasTimes;
+    },
+  };
+}
+
+async function copyRecords(
+  client: Client,
+  topic: string,
+  file: RecordFile,
+  { start, isCommittedOnly, schemas }: LoadOptions,
+): Promise<void> {
+  const partitions = partitionsWithLeaders(await client.getTopic(topic, false));
+  const bounds = await findBounds(client, partitions, start, isCommittedOnly);
+  const offsetCount = [...bounds.values()].reduce((sum, it) => sum + it.end - it.start, 0);
+  // Producers set the timestamps, so older records can follow the first one of `--since`.
+  const isWanted = ({ timestamp }: FetchedRecord): boolean =>
+    start.kind !== 'time' || timestamp >= start.timestampMs || timestamp < 0;
+  const append = (record: FetchedRecord): string => {
+    const decoded = schemas?.decode(record) ?? record;
+    file.append(decoded, decoded.value === record.value ? undefined : schemas?.valueTypeOf(record));
+    return '';
+  };
+  const unstable = new Map<number, Range>();
   await consume(client, {
     topics: { names: [topic], patterns: [] },
     waitsForTopics: false,
@@ -52,38 +88,22 @@ export async function loadTopic(
     maxRecords: Infinity,
     idleMsMax: Infinity,
     isCommittedOnly,
-    // Producers set the timestamps, so older records can follow the first one of `--since`.
-    ...(start.kind === 'time' && {
-      isWanted: ({ timestamp }) => timestamp >= start.timestampMs || timestamp < 0,
-    }),
+    onUnstable(ranges) {
+      for (const range of ranges) unstable.set(range.partition, range);
+    },
+    isWanted,
     sliceRecords: SLICE_RECORDS,
     prepare: async (records) => schemas?.load(records),
-    print(record) {
-      const decoded = schemas?.decode(record) ?? record;
-      file.append(
-        decoded,
-        decoded.value === record.value ? undefined : schemas?.valueTypeOf(record),
-      );
-      return '';
-    },
+    print: append,
     progressText: (count) => `reading ${topic}: ${count} of about ${offsetCount} records`,
   });
-  file.finish();
-  const { sql, renamed } = topicViewSql(topic, path, file.shape);
-  await connection.run(sql);
-  const renames = Array.from(
-    renamed,
-    ([from, to]) => `the values have a field ${from}, so the other column of that name is ${to}`,
-  );
-  for (const note of [...file.notes(schemas !== null), ...renames])
-    printNote(`${topic}: ${printableText(note)}`);
-  return {
-    keepTimesAsText: async () => {
-      const hasTimes = file.shape.keepTimesAsText();
-      if (hasTimes) await connection.run(topicViewSql(topic, path, file.shape).sql);
-      return hasTimes;
-    },
-  };
+  for (const range of unstable.values()) {
+    for await (const batch of committedBatches(client, range)) {
+      const records = batch.records().filter(isWanted);
+      await schemas?.load(records);
+      records.forEach(append);
+    }
+  }
 }
 
 function appendTo(path: string, bytes: Buffer): void {

@@ -7,6 +7,7 @@ import { runQuery } from '../../sql/run-query.ts';
 import { FEEDBACK, type OutputOptions } from '../output.ts';
 import { parseStart } from '../records/consume-start.ts';
 import type { Encoding } from '../records/record-text.ts';
+import type { SchemaRecords } from '../records/schema-records.ts';
 import type { RegistryOptions } from '../schemas/registry-client.ts';
 import { withTemporaryDirectory } from '../temporary-directory.ts';
 import { type LoadOptions, loadTopic } from './load-topic.ts';
@@ -47,9 +48,14 @@ async function loadOptionsOf(options: SqlOptions): Promise<LoadOptions> {
     start: parseStart({ since, exit: true }, Date.now()),
     isCommittedOnly: options.readUncommitted !== true,
     encoding,
-    schemas:
-      schema === true
-        ? await (await import('../records/schema-records.ts')).SchemaRecords.open(options, NATURAL)
-        : null,
+    schemas: schema === true ? await openSchemas(options) : null,
   };
+}
+
+async function openSchemas(options: SqlOptions): Promise<SchemaRecords> {
+  const { SchemaRecords } = await import('../records/schema-records.ts');
+  const schemas = await SchemaRecords.open(options, NATURAL);
+  // An undecoded record has no fields, so an aggregate would omit it.
+  schemas.needsEverySchema = true;
+  return schemas;
 }

@@ -27,10 +27,7 @@ export type BatchFacts = Pick<
   transaction?: TransactionLabel | undefined;
 };
 
-/**
- * Why a `read_committed` consumer does not receive a transactional record. A record is `undecided` while its own
- * transaction or an earlier one is open.
- */
+/** Why a transactional record is not committed. It is `undecided` while its transaction is open. */
 export type TransactionLabel = 'aborted' | 'undecided';
 
 const NO_HEADERS: readonly RecordHeader[] = [];
@@ -46,7 +43,7 @@ export class FetchedBatch {
    * skip earlier records.
    */
   readonly firstOffset: number;
-  /** Set by `labelTransactions`, and by a consumer with `keepsHidden`. */
+  /** Set by `TransactionLabeller`, and by a consumer with `keepsHidden`. */
   transaction: TransactionLabel | undefined = undefined;
 
   constructor(source: TopicPartition, topicId: string, bytes: Buffer, position: number) {

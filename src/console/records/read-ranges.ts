@@ -3,7 +3,7 @@ import type { Client } from '../../client/client.ts';
 import type { ConsumerOptions } from '../../client/consumer/consumer-options.ts';
 import type { FetchedBatch, FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import { newTopicReader } from '../../client/consumer/topic-reader.ts';
-import { labelTransactions } from '../../client/consumer/transaction-labels.ts';
+import { TransactionLabeller } from '../../client/consumer/transaction-labels.ts';
 import { BadRequestError } from '../../http/query.ts';
 import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts';
 
@@ -35,6 +35,7 @@ export async function* readRanges<Range extends PartitionRange>(
     offsetReset: 'earliest',
   };
   const consumer = newTopicReader(client, topic, options);
+  const labeller = new TransactionLabeller(client);
   const rangeByPartition = new Map(ranges.map((it) => [it.partition, it]));
   consumer.assign(
     ranges
@@ -46,7 +47,7 @@ export async function* readRanges<Range extends PartitionRange>(
     const batches = (await consumer.poll()).filter(
       (it) => it.firstOffset < rangeByPartition.get(it.partition)!.until,
     );
-    await labelTransactions(client, batches);
+    await labeller.label(batches);
     for (const batch of batches) {
       const range = rangeByPartition.get(batch.partition)!;
       if (batch.firstOffset >= range.until) continue;

@@ -1,7 +1,6 @@
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type Broker, startBroker } from '../../../src/index.ts';
-import { POSTPONED_RETENTION } from '../../support/retention.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { runCommand } from '../run-command.ts';
 
@@ -13,7 +12,7 @@ beforeEach(async () => {
   broker = await startBroker({
     port: 0,
     dataDir,
-    config: { ...POSTPONED_RETENTION, 'offsets.topic.num.partitions': '2' },
+    config: { 'offsets.topic.num.partitions': '2' },
   });
 });
 
@@ -88,7 +87,7 @@ describe('commands against one broker', () => {
     });
 
     it('preserves keys, headers, timestamps, nulls and partitions', async () => {
-      await run('topics', 'create', 'all', '-p', '2');
+      await run('topics', 'create', 'all', '-p', '2', '-c', 'retention.ms=-1');
       const record = ['-k', 'key', '-H', 'a=1', '-H', 'b=2', '-t', '1700000000000', '-p', '1'];
       await run('produce', 'all', 'välue', ...record);
       await run('produce', 'all', 'NIL', '--null-value', 'NIL', '-p', '1', '-t', '1700000000001');
@@ -125,7 +124,7 @@ describe('commands against one broker', () => {
     });
 
     it('consumes from the requested offset or time', async () => {
-      await run('topics', 'create', 'places');
+      await run('topics', 'create', 'places', '-c', 'retention.ms=-1');
       for (let i = 0; i < 5; i++) {
         await run('produce', 'places', `${i}`, '-t', `${1_700_000_000_000 + i * 1000}`);
       }
@@ -182,7 +181,7 @@ describe('commands against one broker', () => {
 
   describe('old records', () => {
     it('counts and deletes old records', async () => {
-      await run('topics', 'create', 'old', '-p', '2');
+      await run('topics', 'create', 'old', '-p', '2', '-c', 'retention.ms=-1');
       for (let i = 0; i < 4; i++) {
         await run('produce', 'old', `${i}`, '-p', '0', '-t', `${1_700_000_000_000 + i * 1000}`);
       }

@@ -40,7 +40,7 @@ beforeEach(async () => {
     ['3000000', 'c'],
     ['4000000', 'd'],
   ] as const) {
-    await run('produce', 'orders', value, '-p', '0', '-t', timestamp);
+    await run('produce', 'orders', value, '-p', '0', '-t', timestamp, '--allow-expiry');
   }
   await run('produce', 'orders', 'e', 'f', '-p', '1');
   await run('produce', 'bills', 'x');

@@ -275,9 +275,8 @@ describe('the versions of a copied subject', () => {
     const url = clusters[0].kafka.schemaRegistryUrl!;
     vi.stubEnv('SCHEMA_REGISTRY_URL', `${url}/`);
     onTestFinished(() => void vi.unstubAllEnvs());
-    await expect(copy(...clusters, 't', '--from-registry', url)).rejects.toThrow(
-      'is both --from-registry and your registry',
-    );
+    await clusters[0].kafka.produce('t', { value: 'a' });
+    expect(await copy(...clusters, 't', '--from-registry', url)).toBe('copied 1 record of t\n');
     // Under another name the registry is not recognized, but it has every schema already, even a deleted one.
     const id = await from.register('t-value', typed('int'));
     await from.request('DELETE', '/subjects/t-value');

@@ -65,14 +65,6 @@ describe('a copy', () => {
     expect(await target.kafka.records('old')).toHaveLength(2);
   });
 
-  it('warns of the tighter retention of a topic that existed before', async () => {
-    await write(source, 'existing', 'a=1');
-    await target.admin.topics.createOne({ name: 'existing', partitions: 1 });
-    expect(await mirror('existing')).toMatch(
-      /^warning: your topic existing has retention.ms=604800000, .* keeps with retention.ms=-1/,
-    );
-  });
-
   it('names the target in its advice to delete a topic, because the default broker may be the source', async () => {
     for (const cluster of [source, target]) await write(cluster, 'twice', 'a=1');
     await expect(mirror('twice')).rejects.toThrow(
@@ -118,7 +110,7 @@ describe('a copy', () => {
       yield* batches.call(this);
     });
     onTestFinished(() => spy.mockRestore());
-    await expect(mirror('replaced')).rejects.toThrow(
+    await expect(mirror('replaced', '--keep-schema-ids')).rejects.toThrow(
       /the copy of replaced is incomplete: .* was deleted and recreated/,
     );
   });
@@ -173,7 +165,9 @@ describe('a copy', () => {
       ),
     );
     expect(await mirror(...words, '--verify')).toBe('verified 20 records of keyed\n');
-    await expect(mirror('keyed', '--verify')).rejects.toThrow('differs in its key');
+    await expect(mirror('keyed', '--verify', '--keep-schema-ids')).rejects.toThrow(
+      'differs in its key',
+    );
 
     await target.admin.topics.delete(['keyed']);
     expect(await mirror(...words, '--repartition')).not.toContain('warning');

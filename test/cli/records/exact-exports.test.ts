@@ -150,7 +150,7 @@ it('a binary header keeps its text field, with a note, and text records get no n
   ).toContain('base64:yA==');
 });
 
-it('importing a decoded export warns that the bytes differ', async () => {
+it('an import refuses a decoded export, whose bytes differ', async () => {
   await fillTopic(broker, 'numbers', 1, [{ value: Buffer.from([0, 0, 0, 7]) }]);
   const ofCommand = (await run('consume numbers -x --json --value-serde int32')).stdout;
   for (const line of [
@@ -158,9 +158,10 @@ it('importing a decoded export warns that the bytes differ', async () => {
     await exportOf(broker, { topic: 'numbers', format: 'json', valueDecoder: 'int32' }),
   ]) {
     expect(JSON.parse(line)).toMatchObject({ value: '7', decoded: ['value'] });
-    expect((await run('produce texts --json-input', line)).stderr).toContain(
-      'not as they were stored',
+    await expect(run('produce texts --json-input', line)).rejects.toThrow(
+      /the value was decoded.*remove the field "decoded"/,
     );
+    await run('produce texts --json-input', line.replace(',"decoded":["value"]', ''));
   }
 });
 

@@ -1,17 +1,15 @@
 // Sends real-world input through `produce` and reads it back with `consume`.
 import { readFileSync } from 'node:fs';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { newProgram } from '../../../src/cli/program.ts';
 import { type Broker, startBroker } from '../../../src/index.ts';
-import { startTestBroker } from '../../../src/testing/index.ts';
-import { POSTPONED_RETENTION } from '../../support/retention.ts';
 import { runCommand } from '../run-command.ts';
 
 let broker: Broker;
 let topicCount = 0;
 
 beforeAll(async () => {
-  broker = await startBroker({ port: 0, memory: true, config: POSTPONED_RETENTION });
+  broker = await startBroker({ port: 0, memory: true, config: { 'log.retention.ms': '-1' } });
 });
 afterAll(() => broker.stop());
 
@@ -158,52 +156,3 @@ it("--repartition sends a JSON record to its key's partition instead of the one 
   expect(await partitionOf(...line, '--repartition')).toBe(0);
   await expect(partitionOf('x', '--repartition')).rejects.toThrow('requires --json-input');
 });
-
-it.each([
-  [['x', '--timestamp', '1798675200'], '1970-01-21'],
-  [
-    ['--json-input', '{"value": 1}', '{"value": 2, "timestamp": "2020-01-01T00:00:00Z"}'],
-    '2020-01-01',
-  ],
-])('warns only if retention can delete what %j has produced', async (words, day) => {
-  const server = ['-b', broker.bootstrapServers];
-  const notesWith = async (config: string) => {
-    const topic = `input-${topicCount++}`;
-    await runCommand(['topics', 'create', topic, '--config', config, ...server]);
-    return (await runCommand(['produce', topic, '--quiet', ...words, ...server])).stderr;
-  };
-  expect(await notesWith('retention.ms=60000')).toMatch(
-    new RegExp(`from ${day}.*retention.ms=60000`),
-  );
-  expect(await notesWith('retention.ms=-1')).toBe('');
-  expect(await notesWith('message.timestamp.type=LogAppendTime')).toBe('');
-});
-
-it('does not warn of retention without a record, or without knowing the config', async () => {
-  const kafka = await startTestBroker({ topics: { old: {} } });
-  onTestFinished(() => kafka.stop());
-  const command = ['produce', 'old', '--quiet', '--timestamp', '1', '-b', kafka.bootstrapServers];
-  expect((await runCommand(command, [])).stderr).toBe('');
-  const denial = kafka.faults.add({ api: 'DescribeConfigs', error: 'TOPIC_AUTHORIZATION_FAILED' });
-  expect((await runCommand([...command, 'x'])).stderr).toBe('');
-  expect(denial.hits).toBe(1);
-});
-
-it.each([{ error: 'UNKNOWN_SERVER_ERROR' }, { connection: 'silent' }] as const)(
-  'succeeds with a warning if the retention check meets %j',
-  async (fault) => {
-    const kafka = await startTestBroker({ topics: { old: {} } });
-    onTestFinished(() => kafka.stop());
-    kafka.faults.add({ api: 'DescribeConfigs', ...fault });
-    const { stderr } = await runCommand([
-      'produce',
-      'old',
-      'x',
-      '-t',
-      '1',
-      '-b',
-      kafka.bootstrapServers,
-    ]);
-    expect(stderr).toContain('cannot check whether retention');
-  },
-);

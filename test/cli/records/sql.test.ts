@@ -1,4 +1,7 @@
+import { once } from 'node:events';
 import { readdirSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Client } from '../../../src/client/client.ts';
@@ -127,6 +130,17 @@ it('names the cause if --schema cannot decode a value, and does not advise --sch
   expect(notes).not.toMatch(/--schema|--encoding/);
 });
 
+it('fails if the registry refuses a schema, instead of leaving its records out of a sum', async () => {
+  const server = createServer((_, response) => response.writeHead(500).end('{"message":"down"}'));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void server.close());
+  const registry = ['--registry', `http://127.0.0.1:${(server.address() as AddressInfo).port}`];
+  await odradek('produce', 'refused', '--encoding', 'hex', '000000000102');
+  await expect(sql('select count(*) from refused', '--schema', ...registry)).rejects.toThrow(
+    'down',
+  );
+});
+
 it('reads every record once if a poll is decoded in several slices', async () => {
   for (const first of [0, 1100, 2200]) {
     const length = first === 2200 ? 300 : 1100;
@@ -136,7 +150,7 @@ it('reads every record once if a poll is decoded in several slices', async () =>
   expect(await sql(query, '--json')).toBe('{"rows":2500,"numbers":2500}\n');
 });
 
-it('says that an open transaction hides the end of a partition, as consume --exit does', async () => {
+it('says that an open transaction hides the end of a partition from consume --exit --read-committed', async () => {
   const client = new Client(kafka);
   onTestFinished(() => client.close());
   await odradek('produce', 'open', 'before');
@@ -155,7 +169,6 @@ it('says that an open transaction hides the end of a partition, as consume --exi
   await odradek('produce', 'open', 'behind');
   const note = 'open-0 is read only up to offset 1 of 3, where an open transaction begins';
   expect(await consume()).toEqual({ out: 'before\n', notes: expect.stringContaining(note) });
-  expect((await odradek('sql', 'select value from open')).notes).toContain(note);
 });
 
 it('omits aborted transactions and records before --since', async () => {
@@ -291,18 +304,20 @@ describe('times with a UTC offset', () => {
     `create view v as from zoned where ts = '${NOON}'; from v`,
     `from zoned where ts = timestamp '${NOON}'`,
     `from zoned where ts = timestamp without time zone '${NOON}'`,
-  ])('warns if their offset may be ignored: %s', async (query) => {
-    expect((await odradek('sql', query)).notes).toContain(`write TIMESTAMPTZ '${NOON}'`);
+    `select id from zoned where key::timestamp = '${NOON}'`,
+    `select id from zoned where try_cast(value->>'ts' as timestamp) = '${NOON}'`,
+  ])('fails if their offset may be ignored: %s', async (query) => {
+    await expect(sql(query)).rejects.toThrow(`write TIMESTAMPTZ '${NOON}'`);
   });
 
-  it.each(['key::timestamp =', `try_cast(value->>'ts' as timestamp) =`, 'key = timestamp'])(
-    'shifts no literal if a cast drops the offsets of the data too: %s',
-    async (left) => {
-      const { out, notes } = await odradek('sql', `select id from zoned where ${left} '${ELEVEN}'`);
-      expect(out).toBe('id\n11\n');
-      expect(notes).toContain('may ignore');
-    },
-  );
+  it.each([
+    `ts = timestamptz '${ELEVEN}'`,
+    `key::timestamptz = '${ELEVEN}'::timestamptz`,
+    `key = varchar '${ELEVEN}'`,
+  ])('accepts a literal with a type where it cannot be inferred: %s', async (condition) => {
+    const query = `create view v as from zoned where ${condition}; select id from v`;
+    expect(await odradek('sql', query)).toEqual({ out: 'id\n11\n', notes: '' });
+  });
 
   it('converts them for a column of milliseconds', async () => {
     const table = `create table t(a timestamp_ms); insert into t values ('2026-12-31 10:00:00')`;

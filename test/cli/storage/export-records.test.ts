@@ -47,7 +47,7 @@ it('the steps of the manual restore binary records and committed transactions, a
   expect(String((await runCommand(print!)).stdout)).toMatch(/offset=5 .*value=c/);
   const { stdout, stderr } = await runCommand(dump!);
   expect(stderr).toMatch(/1 record\(s\) of aborted.*\n.*1 record\(s\) of open/);
-  const kafka = await startTestBroker({ topics: { orders: {} } });
+  const kafka = await startTestBroker({ topics: { orders: { config: { 'retention.ms': -1 } } } });
   try {
     const address = ['-b', kafka.bootstrapServers];
     await runCommand([...produce!, ...address], [stdout]);

@@ -65,7 +65,7 @@ export function RecordDetails({ topic, partitions, bootstrapServers, record }: P
 const TRANSACTIONS = {
   committed: ', in a transaction that was committed',
   aborted: ', in a transaction that was aborted: read_committed consumers skip it',
-  undecided: ', in a transaction that is open, or behind an open one',
+  undecided: ', in a transaction that is still open',
 };
 
 function factsOf(record: RecordView): string {
