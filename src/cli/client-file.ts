@@ -59,11 +59,11 @@ export class ClientFile {
 
   /** Returns the bootstrap servers, if the file has any. Throws if the command could reach a broker that is not meant. */
   findAddress(): string | undefined {
-    // librdkafka also separates addresses with spaces.
+    // librdkafka skips the empty entry after a final comma.
     const [ofJava, ofLibrdkafka] = [ADDRESS, BROKER_LIST].map((key) =>
       this.properties
         .get(key)
-        ?.match(/[^\s,]+/g)
+        ?.match(/[^\s,](?:[^,]*[^\s,])?/g)
         ?.join(),
     );
     if (ofJava !== undefined && ofLibrdkafka !== undefined && ofJava !== ofLibrdkafka)

@@ -10,7 +10,8 @@ const FILE_BYTES_MAX = 16 * MIB;
 /** The size limit of a file with records, or with a line for each partition. */
 export const DATA_FILE_BYTES_MAX: number = 256 * MIB;
 const PROPERTIES_MAX = 10_000;
-const PROPERTY_NAME = /^[\p{L}\p{N}_.$-]+$/u;
+/** The punctuation of CSV, JSON and XML, which the name of a property hardly has. */
+const OTHER_FORMAT = /[,;|"{}<]/;
 const CHUNK_BYTES = 64 * 1024;
 
 /** Reads a file, a pipe or a device, but no more of it than `bytesMax`. */
@@ -75,7 +76,7 @@ export function readUserPem(path: string): string {
 /** Reads a file of configs. Almost any text parses as properties, so this refuses what is plainly another file. */
 export function readUserProperties(path: string): Map<string, string> {
   const properties = parseProperties(readUserText(path, { decode: decodeProperties }));
-  const others = [...properties.keys()].filter((key) => !PROPERTY_NAME.test(key));
+  const others = [...properties.keys()].filter((key) => OTHER_FORMAT.test(key));
   if (2 * others.length > properties.size)
     throw new UserError(`${path} is not a properties file: expected lines such as name=value`);
   if (properties.size > PROPERTIES_MAX)

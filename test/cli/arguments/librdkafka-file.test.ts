@@ -68,7 +68,7 @@ describe('the address', () => {
 
   it.each([
     ['metadata.broker.list=a:1,b:2 ', 'a:1,b:2'],
-    ['metadata.broker.list=a:1 b:2,', 'a:1,b:2'],
+    ['metadata.broker.list=a:1, b:2,', 'a:1,b:2'],
     ['bootstrap.servers=a:1, b:2\nmetadata.broker.list=a:1,b:2', 'a:1,b:2'],
     ['bootstrap.servers=a:1\nspring.kafka.bootstrap-servers=b:2', 'a:1'],
   ])('the address of %j is %s', (text, address) => {

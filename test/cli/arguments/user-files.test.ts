@@ -82,7 +82,11 @@ describe('a properties file', () => {
   });
 
   it("a file of another program's properties, or of comments, is accepted in silence", async () => {
-    for (const text of ['app.größe=1\nspring.kafka.properties[a.b]=2\nlinger.ms=5', '# none'])
+    for (const text of [
+      'app.größe=1\nspring.kafka.properties[a.b]=2\nlinger.ms=5',
+      'A->B.enabled=true',
+      '# none',
+    ])
       expect((await run(COMMAND_CONFIG, write(text))).stderr).toBe('');
   });
 

@@ -122,3 +122,14 @@ it('the directories above a mount exist, even if its source is missing', async (
   const files = mounted({ '/work/out': { path: join(temporaryDirectory('host'), 'missing') } });
   expect(await outputOf('echo a >/work/b; mkdir /work/c; echo $?; cat /work/b', files)).toBe('0 a');
 });
+
+it('a script that is not UTF-8 is refused, because its bytes would change', async () => {
+  const path = temporaryDirectory('scripts');
+  writeFileSync(join(path, 'ansi'), '\necho Köln', 'latin1');
+  writeFileSync(join(path, 'clean'), '\necho Köln');
+  const run = (script: string) => outputOf(script, mounted({ '/s': { path } }));
+  await expect(run('bash /s/ansi')).rejects.toThrow(
+    'it reads /s/ansi, whose line 2 is not valid UTF-8',
+  );
+  expect(await run('bash /s/clean')).toBe('Köln');
+});

@@ -2,7 +2,7 @@
 import { readFile, stat } from 'node:fs/promises';
 import type { IncomingMessage, RequestOptions } from 'node:http';
 import { fileURLToPath } from 'node:url';
-import { decodeText } from '../../../base/text/decode-text.ts';
+import { decodeUtf8OrLatin1 } from '../../../base/text/decode-text.ts';
 
 export interface KeySource {
   /** Resolves to the text of the key set. Rejects if it cannot be read. */
@@ -14,7 +14,7 @@ export interface KeySource {
 }
 
 const FETCH_TIMEOUT_MS = 5000;
-/** Size limit of a JWKS response, enough for ten thousand keys. */
+/** Size limit of a key set, enough for ten thousand keys. */
 const SIZE_BYTES_MAX = 8 * 1024 * 1024;
 
 export function keySourceOf(url: URL): KeySource {
@@ -31,9 +31,11 @@ class FileSource implements KeySource {
   }
 
   async read(): Promise<string> {
-    const { mtimeMs } = await stat(this.path);
-    const text = decodeText(await readFile(this.path));
-    this.modifiedAtMs = mtimeMs;
+    const stats = await stat(this.path);
+    if (!stats.isFile() || stats.size > SIZE_BYTES_MAX)
+      throw new Error(`${this.path} is not a regular file of at most 8 MiB`);
+    const text = decodeUtf8OrLatin1(await readFile(this.path));
+    this.modifiedAtMs = stats.mtimeMs;
     return text;
   }
 
@@ -89,7 +91,7 @@ function fetchText(get: Get, url: URL): Promise<string> {
         else chunks.push(chunk);
       });
       response.on('end', () => {
-        if (statusCode === 200) resolve(decodeText(Buffer.concat(chunks)));
+        if (statusCode === 200) resolve(decodeUtf8OrLatin1(Buffer.concat(chunks)));
         else reject(new Error(`the response has status ${statusCode}`));
       });
     });
