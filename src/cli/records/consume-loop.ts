@@ -5,6 +5,7 @@ import type { CommittedOffset } from '../../client/committed-offsets.ts';
 import { Consumer } from '../../client/consumer/consumer.ts';
 import { LogTruncationError } from '../../client/consumer/consumer-errors.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
+import type { FetchOptions } from '../../client/consumer/fetcher.ts';
 import { UnavailableError } from '../../client/kafka-error.ts';
 import type { Position, Range } from '../../client/partition-offsets.ts';
 import { type PartitionWithLeader, topicPartitionKey } from '../../client/partition-offsets.ts';
@@ -13,7 +14,7 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import { printNote, writeOut } from '../output.ts';
 import { Progress } from '../progress.ts';
 import type { TopicSelection } from '../topic-selection.ts';
-import { findBounds, findStableBounds, type Start } from './consume-start.ts';
+import { type Bounds, findBounds, findStableBounds, type Start } from './consume-start.ts';
 import { ConsumeTopics } from './consume-topics.ts';
 import type { RecordPrinter } from './record-printer.ts';
 
@@ -24,6 +25,11 @@ export type ConsumePlan = {
   /** The partitions to read, or null for all partitions. */
   readonly partitions: readonly number[] | null;
   readonly start: Start;
+  /** Replaces `start`, and with `endsAtEnd` also the end offsets. It omits the partitions without a leader. */
+  readonly findBounds?: (
+    partitions: readonly PartitionWithLeader[],
+  ) => Promise<Map<string, Bounds>>;
+  readonly fetchLimits?: Pick<FetchOptions, 'maxWaitMs' | 'maxBytes' | 'partitionMaxBytes'>;
   /** Stops at the end offsets that the partitions had when reading began. */
   readonly endsAtEnd: boolean;
   /** The consumer group to join, or null to assign the partitions directly and commit nothing. */
@@ -110,7 +116,8 @@ class ConsumeLoop {
     this.consumer = new Consumer(client, {
       groupId: plan.group ?? undefined,
       isCommittedOnly: plan.isCommittedOnly,
-      maxWaitMs: Math.min(MAX_WAIT_MS, plan.idleMsMax),
+      ...plan.fetchLimits,
+      maxWaitMs: Math.min(MAX_WAIT_MS, plan.idleMsMax, plan.fetchLimits?.maxWaitMs ?? Infinity),
       // Disable the consumer's periodic metadata refresh: `refresh` looks for new topics and partitions instead.
       metadataMaxAgeMs: Infinity,
       findStart: (partitions, committed) => this.findStart(partitions, committed),
@@ -236,9 +243,11 @@ class ConsumeLoop {
       if (some.length === 0) continue;
       const start = isInitial ? this.plan.start : ({ kind: 'earliest' } as const);
       const { endsAtEnd, isCommittedOnly } = this.plan;
-      const bounds = await (endsAtEnd && isCommittedOnly
-        ? findStableBounds(this.client, some, start, this.plan.onUnstable)
-        : findBounds(this.client, some, start, isCommittedOnly));
+      const custom = isInitial ? this.plan.findBounds?.(some) : undefined;
+      const bounds = await (custom ??
+        (endsAtEnd && isCommittedOnly
+          ? findStableBounds(this.client, some, start, this.plan.onUnstable)
+          : findBounds(this.client, some, start, isCommittedOnly)));
       for (const { topic, partition } of some) {
         const name = topicPartitionKey({ topic, partition });
         const found = bounds.get(name);

@@ -7,10 +7,13 @@ import { addGroups } from '../groups/group-commands.ts';
 import { addConsume, addProduce } from '../records/record-commands.ts';
 import { addTopics } from '../topics/topic-commands.ts';
 import { ownArguments } from './own-options.ts';
+import { parseOffsets } from './rpk-offsets.ts';
 import { RPK_COMMANDS } from './rpk-syntax.ts';
-import { isOwnFormat, kcatFormat, parseOffsets } from './rpk-values.ts';
+import { isOwnFormat, kcatFormat } from './rpk-values.ts';
 
 const OPTION_NAME = /^--?[a-z][\w.-]*$/i;
+/** `rpk topic produce` ignores this option, and `odradek produce` would apply it. */
+const DEPRECATED_IN_RPK = '--timestamp';
 
 /** A word with an unknown variable counts as supported. */
 export function findMissingRpkOption(args: RpkArguments): string | undefined {
@@ -36,17 +39,19 @@ function ownFlags(command: string): (string | undefined)[] {
   for (const add of [addTopics, addGroups, addProduce, addConsume]) add(found);
   for (const name of RPK_COMMANDS.get(command)?.own ?? [])
     found = found?.commands.find((it) => it.name() === name);
-  return ['-h', '--help', ...(found?.options.flatMap((it) => [it.short, it.long]) ?? [])];
+  const options = found?.options.filter((it) => it.long !== DEPRECATED_IN_RPK) ?? [];
+  return ['-h', '--help', ...options.flatMap((it) => [it.short, it.long])];
 }
 
 function isRefused(args: RpkArguments, option: RpkOption): boolean {
   const { name, value } = option;
   if (value === undefined || value.includes('$')) return false;
   try {
-    if (args.command !== 'topic consume') ownArguments({ ...args, items: [option] });
-    else if (name === '--offset') parseOffsets(value);
+    if (name === '--output-format') kcatFormat(value);
+    else if (args.command !== 'topic consume') ownArguments({ ...args, items: [option] });
+    else if (name === '--offset') parseOffsets(value, 0);
     else if (name === '--format' && !isOwnFormat(value)) kcatFormat(value);
-    return false;
+    return name === '--balancer' && value !== 'range';
   } catch (error) {
     if (error instanceof UserError) return true;
     throw error;

@@ -17,6 +17,11 @@ export function ownArguments({ command, items }: RpkArguments): Words {
   return items.flatMap((it) => (typeof it === 'string' ? renamed(it) : translated(command, it)));
 }
 
+/** Without a token, `-f` of `rpk topic produce` names a file, as in `odradek produce`. */
+export function namesFile(item: RpkOption | string): boolean {
+  return typeof item !== 'string' && item.flag === '-f' && item.value?.includes('%') === false;
+}
+
 /** Renames an option, and separates it from a value that follows `=`. */
 function renamed(word: string): Words {
   const [option = '', value] = word.startsWith('-') ? word.split(/=(.*)/s) : [word];
@@ -31,7 +36,7 @@ function withValue(name: string, value: string): Words {
 }
 
 function translated(command: string, option: RpkOption): Words {
-  const { name, flag, value } = option;
+  const { name, value } = option;
   if (name === '--no-confirm') return [];
   if (value === undefined) return renamed(name);
   // The broker then chooses the number of partitions or replicas, or the producer the partition.
@@ -41,8 +46,7 @@ function translated(command: string, option: RpkOption): Words {
   if (command === 'topic consume' && name === '--partitions')
     return withValue('--partition', value);
   if (command !== 'topic produce' || name !== '--format') return renamed(rpkWord(option));
-  // Without a token, `-f` names a file, as in `odradek produce`.
-  if (flag === '-f' && !value.includes('%')) return withValue('--file', value);
+  if (namesFile(option)) return withValue('--file', value);
   const separator = keySeparatorOf(value);
   return separator === undefined ? [] : withValue('--key-separator', separator);
 }

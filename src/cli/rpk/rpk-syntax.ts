@@ -49,6 +49,7 @@ export const RPK_COMMANDS: ReadonlyMap<string, RpkCommand> = new Map(
         '-p, --partitions <count>': 'number of partitions',
         '-r, --replicas <count>': 'replication factor',
         '-c, --topic-config <key=value>': 'set a topic config; may be repeated',
+        '-d, --dry': 'validate the request, and create nothing',
         '--if-not-exists': 'succeed if a topic already exists',
         ...CONFIG_OPTION,
       },
@@ -84,20 +85,27 @@ export const RPK_COMMANDS: ReadonlyMap<string, RpkCommand> = new Map(
         '-k, --key <key>': 'key for all records',
         '-H, --header <key:value>': 'add a header; may be repeated',
         '-p, --partition <partition>': 'target partition',
-        '-z, --compression <codec>': 'compression codec',
+        '-z, --compression <codec>': 'compression codec (default: snappy)',
         '--acks <acks>': 'required acknowledgements',
         '-f, --format <format>': "'%v\\n' or, with any separator, '%k %v\\n'",
+        '-o, --output-format <format>': 'print this for each record, with %t %p %o %k %v %d',
+        '-Z, --tombstone': 'produce an empty value as null',
+        '--allow-auto-topic-creation': 'ask the broker to create a missing topic',
       },
       passed: ['-e'],
     },
     'topic consume': {
       own: ['consume'],
       options: {
-        '-o, --offset <offset>': 'start (default), end, N, -N or @TIME, with :end to exit there',
+        '-o, --offset <offset>': 'start (default), end, N, +N, -N, [N]:end, [N]:M or @TIME[:TIME]',
         '-n, --num <count>': 'exit after this many records; 0 sets no limit',
         '-f, --format <format>': 'json (default), or a text with %t %p %o %k %v %d',
-        '-p, --partitions <list>': 'consume only these partitions',
+        '-p, --partitions <list>': 'consume only these partitions; may be repeated',
         '-g, --group <group>': 'join this consumer group and commit offsets',
+        '-b, --balancer <name>': 'with --group: only range is supported',
+        '--fetch-max-wait <duration>': 'how long a fetch may wait for records',
+        '--fetch-max-bytes <bytes>': 'size limit of a fetch',
+        '--fetch-max-partition-bytes <bytes>': 'size limit of a partition in a fetch',
         '-r, --regex': 'the topics are regular expressions',
         '--read-committed': 'skip the records of aborted and open transactions',
         '--meta-only': 'in JSON, print the size of each value instead of the value',
@@ -161,7 +169,7 @@ function parseOptions(
   const find = (flag: string): Words | undefined =>
     flagsOfOptions.map((it) => it.split(/,? /)).find((it) => it.includes(flag));
   const rest = [...given];
-  const items: (RpkOption | string)[] = [];
+  let items: (RpkOption | string)[] = [];
   const operands: string[] = [];
   const foreign: string[] = [];
   for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
@@ -187,7 +195,10 @@ function parseOptions(
     } else if (!equals || TRUE.test(attached)) {
       items.push({ name, flag });
       if (!equals && attached) rest.unshift(`-${attached}`);
-    } else if (find(negated(name))) items.push({ name: negated(name), flag });
+    } else {
+      items = items.filter((it) => typeof it === 'string' || it.name !== name);
+      if (find(negated(name))) items.push({ name: negated(name), flag });
+    }
   }
   return { items, operands, foreign };
 }

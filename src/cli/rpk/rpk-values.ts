@@ -1,7 +1,6 @@
-/** Parses the offsets, formats and pairs in the options of `rpk`. */
+/** Parses the numbers, formats and pairs in the options of `rpk`. */
 import { UserError } from '../../base/user-error.ts';
-import type { Start } from '../records/consume-start.ts';
-import { parseDatetime, parseDuration } from '../times.ts';
+import { type ByteText, toByteText, withEscapes } from '../records/record-text.ts';
 
 /** The kcat token for each of rpk's. */
 const TOKENS: { readonly [token: string]: string } = {
@@ -19,25 +18,27 @@ export function withEqualsSign(pair: string): string {
   return pair.replace(/^([^=:]*):/, '$1=');
 }
 
-/** Parses `--offset` of `rpk topic consume`. */
-export function parseOffsets(text: string): { start: Start; endsAtEnd: boolean } {
-  const [, from = '', end] = /^(.*?)(:end|:)?$/s.exec(text)!;
-  return { start: parseStart(from), endsAtEnd: end === ':end' };
+/** Parses headers or configs. As in rpk, both halves are trimmed and required, and the last value of a key counts. */
+export function parsePairs(pairs: readonly string[]): Map<string, string> {
+  return new Map(
+    pairs.map((pair) => {
+      const [key, value] = pair.split(/[=:](.*)/s).map((it) => it.trim());
+      if (!key || !value) throw new UserError(`expected key=value or key:value, got "${pair}"`);
+      return [key, value];
+    }),
+  );
 }
 
-function parseStart(text: string): Start {
-  if (['', 'start', 'oldest', 'beginning', 'earliest'].includes(text)) return { kind: 'earliest' };
-  if (['end', 'newest', 'latest'].includes(text)) return { kind: 'latest' };
-  if (/^\d{1,15}$/.test(text)) return { kind: 'offset', offset: Number(text) };
-  if (/^-\d{1,15}$/.test(text)) return { kind: 'last', count: -Number(text) };
-  if (/^@\d{10}$/.test(text)) return { kind: 'time', timestampMs: 1000 * Number(text.slice(1)) };
-  if (text.startsWith('@-')) {
-    return { kind: 'time', timestampMs: Math.max(0, Date.now() - parseDuration(text.slice(2))) };
-  }
-  if (text.startsWith('@')) return { kind: 'time', timestampMs: parseDatetime(text.slice(1)) };
-  throw new UserError(
-    `--offset ${text} is not supported: expected start, end, N, -N or @TIME, optionally followed by :end`,
-  );
+/** Refuses a leading zero, with which rpk would read an octal number. */
+export function parseInteger(text: string, option: string, min: number = -(2 ** 31)): number {
+  const value = /^[+-]?(?:0|[1-9]\d*)$/.test(text) ? Number(text) : Number.NaN;
+  if (value >= min && value < 2 ** 31) return value;
+  throw new UserError(`invalid argument "${text}" for ${option}`);
+}
+
+/** Returns the bytes that the text of a format stands for. */
+export function unescaped(format: string): ByteText {
+  return withEscapes(toByteText(format));
 }
 
 /** Returns whether `--format` is meant for `odradek consume`: rpk has no token `%s`. */
@@ -45,12 +46,14 @@ export function isOwnFormat(format: string): boolean {
   return format.replaceAll('%%', '').includes('%s');
 }
 
-/** Translates `--format` of `rpk topic consume`. */
-export function kcatFormat(format: string): string {
-  return format.replace(/%(.?)(\{[^}]*\}?)?/gs, (whole, token: string, modifier) => {
+/** Translates a format for printing records. */
+export function kcatFormat(format: string, option: string = '--format'): string {
+  return format.replace(/\\(?:x25|.)|%(.?)(\{[^}]*\}?)?/gs, (whole, token: string, modifier) => {
+    // An escaped percent sign begins no token.
+    if (whole.startsWith('\\')) return whole === '\\x25' ? '%%' : whole;
     if (modifier === undefined && Object.hasOwn(TOKENS, token)) return `%${TOKENS[token]}`;
     throw new UserError(
-      `--format: ${whole} is not supported: the tokens are %t %p %o %k %v %d and %%`,
+      `${option}: ${whole} is not supported: the tokens are %t %p %o %k %v %d and %%`,
     );
   });
 }
@@ -58,7 +61,7 @@ export function kcatFormat(format: string): string {
 /** Returns the separator of key and value in `--format` of `rpk topic produce`, if the format has a key. */
 export function keySeparatorOf(format: string): string | undefined {
   const match = /^(?:%k([^%{]+))?%v(?:\\n|\n)$/.exec(format);
-  if (match !== null) return match[1];
+  if (match !== null && !unescaped(match[1] ?? '').includes('\n')) return match[1];
   throw new UserError(
     `--format ${format} is not supported: use '%v\\n' or, with any separator, '%k %v\\n'`,
   );

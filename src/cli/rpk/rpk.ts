@@ -2,13 +2,13 @@
 import { Command, type OptionValues } from 'commander';
 import { UserError } from '../../base/user-error.ts';
 import { readLocalBroker } from '../../containers/image/runtime/local-broker.ts';
-import { rpkWord } from '../../containers/shell/tool-syntax.ts';
+import { type RpkArguments, rpkWord } from '../../containers/shell/tool-syntax.ts';
 import { collect, connectionOptions } from '../client-command.ts';
 import { findBootstrapServers } from '../client-options.ts';
 import { findProjectBroker, isBrokerAmbiguous, surveyProject } from '../default-broker.ts';
 import { printNote } from '../output.ts';
 import { findUnknownOption } from './missing-options.ts';
-import { ownArguments } from './own-options.ts';
+import { namesFile, ownArguments } from './own-options.ts';
 import { parseRpk, RPK_COMMANDS } from './rpk-syntax.ts';
 import { isOwnFormat } from './rpk-values.ts';
 
@@ -18,6 +18,8 @@ type Action = (topics: string[], options: OptionValues) => Promise<void>;
 
 /** The commands whose output differs from that of their `odradek` equivalent, each with its operands. */
 const IMITATED: { readonly [command: string]: readonly [string, () => Promise<Action>] } = {
+  'topic create': ['<topics...>', async () => (await import('./topics.ts')).createAsRpk],
+  'topic produce': ['<topic...>', async () => (await import('./topic-produce.ts')).produceAsRpk],
   'topic list': ['[topics...]', async () => (await import('./topics.ts')).listAsRpk],
   'topic describe': ['[topics...]', async () => (await import('./topics.ts')).describeAsRpk],
   'topic alter-config': ['<topics...>', async () => (await import('./topics.ts')).alterAsRpk],
@@ -66,7 +68,7 @@ export async function runRpk(
   // The `odradek` command would report an option of rpk in place of the unknown one.
   const isImitated =
     Object.hasOwn(IMITATED, command) &&
-    (findUnknownOption(args) !== undefined || !isOwnSyntax(newCommand(command), imitated));
+    (findUnknownOption(args) !== undefined || !isOwnSyntax(args, imitated));
   if (isImitated) await newCommand(command).parseAsync(imitated, { from: 'user' });
   else await runOwn([...syntax.own, ...connection, ...ownArguments(args)]);
 }
@@ -74,7 +76,10 @@ export async function runRpk(
 function newCommand(name: string): Command {
   const [operands, load] = IMITATED[name]!;
   const command = connectionOptions(new Command(`rpk ${name}`));
-  for (const [flags, description] of Object.entries(RPK_COMMANDS.get(name)!.options)) {
+  for (const [given, description] of Object.entries(RPK_COMMANDS.get(name)!.options)) {
+    // `parseRpk` has replaced the short names, and here `-b` belongs to `--bootstrap-server`.
+    const flags = given.replace(/^-b, /, '');
+    if (flags !== given) command.options.find((it) => it.short === '-b')!.hideHelp();
     if (description.endsWith('may be repeated')) command.option(flags, description, collect, []);
     else command.option(flags, description);
   }
@@ -85,10 +90,12 @@ function newCommand(name: string): Command {
 }
 
 /** Returns whether the arguments are meant for the `odradek` command: they have an option or a format that rpk lacks. */
-function isOwnSyntax(command: Command, words: string[]): boolean {
-  const { unknown } = command.parseOptions(words);
+function isOwnSyntax({ command: name, items }: RpkArguments, words: string[]): boolean {
+  const command = newCommand(name);
+  const { operands, unknown } = command.parseOptions(words);
   const hasOwnOption = unknown.some((it) => it !== '-h' && it !== '--help');
-  return hasOwnOption || isOwnFormat(command.opts()['format'] ?? '');
+  if (name !== 'topic produce') return hasOwnOption || isOwnFormat(command.opts()['format'] ?? '');
+  return hasOwnOption || operands.length > 1 || items.some(namesFile);
 }
 
 /**

@@ -1,8 +1,9 @@
 /**
- * `rpk topic list`, `describe` and `alter-config`, with the output of Redpanda's tool, which scripts parse. Unlike that
- * tool, they always fail for a topic that does not exist or a change that was rejected.
+ * `rpk topic create`, `list`, `describe` and `alter-config`, with the output of Redpanda's tool, which scripts parse. Unlike
+ * that tool, they always fail for a topic that does not exist or a change that was rejected.
  */
 import type { OptionValues } from 'commander';
+import { UserError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import { configSourceName, topicResource } from '../../client/admin/configs.ts';
 import { checkResponse } from '../../client/kafka-error.ts';
@@ -13,13 +14,37 @@ import { deletions, parseChanges, unknownConfigNotes } from '../cluster/configs.
 import { lineAligner, printableText, printLine, printNote } from '../output.ts';
 import { checkTopicExists } from '../topic-selection.ts';
 import { useSuggestingAdmin } from '../use-client.ts';
-import { withEqualsSign } from './rpk-values.ts';
+import { parseInteger, parsePairs, withEqualsSign } from './rpk-values.ts';
 
 type Row = readonly (string | number | boolean)[];
 type Section = (topic: MetadataResponseTopic, admin: Admin) => Row[] | Promise<Row[]>;
 
 /** The width that `rpk` gives a column at least, without the gap. */
 const CELL_WIDTH_MIN = 4;
+
+export function createAsRpk(names: string[], options: OptionValues): Promise<void> {
+  const settings = {
+    partitions: parseInteger(options['partitions'] ?? '-1', '--partitions'),
+    replicationFactor: parseInteger(options['replicas'] ?? '-1', '--replicas'),
+    configs: parsePairs([...options['topicConfig'], ...options['config']]),
+  };
+  if (Math.abs(settings.replicationFactor) >= 2 ** 15)
+    throw new UserError(`invalid argument "${options['replicas']}" for --replicas`);
+  return useSuggestingAdmin(options, async (admin) => {
+    const results = await admin.topics.create(
+      names.map((name) => ({ name, ...settings })),
+      { validateOnly: options['dry'] === true },
+    );
+    const rows = results.map(({ name, errorCode, errorMessage }) => {
+      if (errorCode === ErrorCode.NONE) return [name, 'OK'];
+      if (errorCode === ErrorCode.TOPIC_ALREADY_EXISTS && options['ifNotExists'])
+        return [name, 'OK (topic already exists)'];
+      process.exitCode = 1;
+      return [name, [errorName(errorCode), errorMessage].filter(Boolean).join(': ')];
+    });
+    printRows([['TOPIC', 'STATUS'], ...rows]);
+  });
+}
 
 export function listAsRpk(names: string[], options: OptionValues): Promise<void> {
   return useSuggestingAdmin(options, async (admin) => {

@@ -32,8 +32,11 @@ export const CREATES: RegExp =
 const DELETES = /^kafka-topics .*--delete(?!\S)|^kafka-delete-records |topic delete/;
 const NEVER_EXITS = anyOf(
   /^k(?:afka)?cat(?=.* -[CG])(?!.* -[CJZqu]*[ce])/,
-  /^kafka-console-consumer(?!.*--(?:max-messages|timeout-ms))|^rpk .*topic consume(?!.* (?:-n|--num))/,
+  /^kafka-console-consumer(?!.*--(?:max-messages|timeout-ms))/,
+  /^rpk .*topic consume(?!.* (?:-n|--num|(?:-o|--offset)[= ]?(?:\S*:(?:end|[\d.+hms-]+)|\d+-\w+|@\S*Z:\S+|@:\S+)(?!\S)))/,
 );
+/** The heading and the successful rows of rpk's tables do not explain a failure. */
+const RPK_SUCCESS = /^TOPIC +STATUS$|^\S+ +OK\b/;
 /** A missing program is reported when the script uses it, and these connectors are built in. */
 const INSTALLS = anyOf(
   /^(?:apk|apt|apt-get) .*\b(?:add|install|update)\b/,
@@ -186,7 +189,8 @@ export class ScriptWatch {
     const keeping =
       (write: Process['out']): Process['out'] =>
       (data) => {
-        message = data.toString().trim().split('\n')[0]!.slice(0, 300) || message;
+        const lines = data.toString().trim().split('\n');
+        message = lines.find((it) => !RPK_SUCCESS.test(it))?.slice(0, 300) || message;
         write(data);
       };
     const onRefusal = (text: string): unknown => this.problems.set(line, text);

@@ -173,7 +173,7 @@ describe('rpk', () => {
     );
   });
 
-  it.each(['-o 1:5', '-f %v{hex}'])('rpk topic consume refuses %s', async (options) => {
+  it.each(['-o 5:1', '-f %v{hex}'])('rpk topic consume refuses %s', async (options) => {
     await expect(run(`rpk topic consume events ${options}`)).rejects.toThrow('is not supported');
   });
 });

@@ -29,3 +29,34 @@ it.each([
   expect(await supervisor(words, { directory: '/' } as Process, run)).toBe(0);
   expect(run).toHaveBeenCalledTimes(Number(isRun));
 });
+
+/** Runs a command that prints `output`, and fails if that is not empty. */
+async function watched(command: string, output: string = ''): Promise<ScriptWatch> {
+  const files = new MountedFiles(new Map());
+  const settings = { serviceName: 'init', files, isRepeated: false, topics: null };
+  const watch = new ScriptWatch({ ...settings, gate: async () => {} });
+  const process = { directory: '/', out() {}, signal: new AbortController().signal };
+  await watch.supervisor(command.split(' '), process as unknown as Process, async (_, { out }) => {
+    out(output);
+    return output === '' ? 0 : 1;
+  });
+  return watch;
+}
+
+it.each([
+  ['-o :end', false],
+  ['-o 1:3', false],
+  ['--offset=@-2h:-1h', false],
+  ['-o 1:', true],
+  ['-o @2026-01-01T01:00:00Z', true],
+])('a script never gets past `rpk topic consume t %s`: %s', async (options, isPermanent) => {
+  expect(await watched(`rpk topic consume t ${options}`)).toMatchObject({ isPermanent });
+});
+
+it.each([
+  ['TOPIC_ALREADY_EXISTS: …', []],
+  ['INVALID_CONFIG: …', ['rpk exited with code 1: b      INVALID_CONFIG: …']],
+])("the status %s in rpk's table is the script's problem: %j", async (status, expected) => {
+  const table = `TOPIC  STATUS\na      OK\nb      ${status}\n`;
+  expect([...(await watched('rpk topic create a b', table)).problems.values()]).toEqual(expected);
+});

@@ -1,0 +1,103 @@
+/** `rpk topic produce`, whose defaults, formats and output differ from those of `odradek produce`. */
+import type { OptionValues } from 'commander';
+import { UserError } from '../../base/user-error.ts';
+import type { Client } from '../../client/client.ts';
+import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
+import type { Producer } from '../../client/producer/producer.ts';
+import type { ProducerRecord } from '../../client/producer/producer-types.ts';
+import { findCompressionType } from '../../protocol/compression/compression.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { printNote } from '../output.ts';
+import { openProducer, parseAcks } from '../records/produce.ts';
+import { produceInput } from '../records/produce-input.ts';
+import { type ByteText, recordFormatter } from '../records/record-text.ts';
+import { useSuggestingClient } from '../use-client.ts';
+import { kcatFormat, keySeparatorOf, parseInteger, parsePairs, unescaped } from './rpk-values.ts';
+
+const OUTPUT_FORMAT = 'Produced to partition %p at offset %o with timestamp %d.\n';
+
+export async function produceAsRpk([topic = '']: string[], options: OptionValues): Promise<void> {
+  const { compression = 'snappy', outputFormat = OUTPUT_FORMAT } = options;
+  const compressionType = findCompressionType(compression);
+  if (compressionType === undefined)
+    throw new UserError(`invalid compression codec "${compression}"`);
+  const acks = parseAcks(options['acks'] ?? '-1');
+  const partition = parseInteger(options['partition'] ?? '-1', '--partition');
+  const parse = lineParser(options, partition < 0 ? null : partition);
+  const format = recordFormatter(unescaped(kcatFormat(outputFormat, '--output-format')), 'utf8');
+  await useSuggestingClient(options, async (client) => {
+    if (!options['allowAutoTopicCreation']) await requireTopic(client, topic);
+    const producer = await openProducer(client, topic, { acks, compressionType });
+    const { length } = (await producer.loadTopic(topic)).partitions;
+    if (partition >= length)
+      throw new UserError(`partition ${partition} does not exist: the last is ${length - 1}`);
+    if (process.stdin.isTTY) printNote('enter one record per line; end with Ctrl-D');
+    await produceLines(producer, topic, parse, format);
+  });
+}
+
+async function requireTopic(client: Client, topic: string): Promise<void> {
+  const { topics } = await client.fetchMetadata([topic]);
+  if (topics[0]?.errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return;
+  throw new UserError(
+    `topic ${topic} does not exist (UNKNOWN_TOPIC_OR_PARTITION): create it, or add --allow-auto-topic-creation`,
+  );
+}
+
+function lineParser(
+  options: OptionValues,
+  partition: number | null,
+): (line: Buffer) => ProducerRecord {
+  const text = keySeparatorOf(options['format'] ?? '%v\n');
+  const separator = text === undefined ? null : Buffer.from(unescaped(text), 'latin1');
+  const fixedKey = options['key'] ? Buffer.from(options['key']) : null;
+  const headers = [...parsePairs(options['header'])].map(([key, value]) => {
+    return { key, value: Buffer.from(value) };
+  });
+  return (line) => {
+    const end = separator === null ? 0 : line.indexOf(separator);
+    if (end < 0) throw new UserError('the key separator of --format is missing');
+    const value = line.subarray(end + (separator?.length ?? 0));
+    return {
+      key: separator === null ? fixedKey : line.subarray(0, end),
+      value: value.length === 0 && options['tombstone'] ? null : value,
+      headers,
+      partition,
+      timestampMs: Date.now(),
+    };
+  };
+}
+
+/** Prints each record when it is acknowledged, and stops reading when one has failed. */
+async function produceLines(
+  producer: Producer,
+  topic: string,
+  parse: (line: Buffer) => ProducerRecord,
+  format: (record: FetchedRecord) => ByteText,
+): Promise<void> {
+  let text = '';
+  const write = (): void => {
+    if (text !== '') process.stdout.write(Buffer.from(text, 'latin1'));
+    text = '';
+  };
+  let failure: unknown;
+  const fail = (error: unknown): void => {
+    failure ??= error;
+    process.stdin.destroy();
+  };
+  const send = (line: Buffer): null => {
+    if (failure !== undefined) return null;
+    const record = parse(line);
+    producer.sendBuffered(topic, record).then(({ partition, offset, timestampMs: timestamp }) => {
+      // The records of a batch are acknowledged together, and share one write.
+      if (text === '') queueMicrotask(write);
+      const { key, value, headers } = record;
+      text += format({ topic, partition, offset, timestamp, key, value, headers } as FetchedRecord);
+    }, fail);
+    return null;
+  };
+  await produceInput(producer, topic, send, false, write).catch(fail);
+  await producer.flush().catch(fail);
+  write();
+  if (failure !== undefined) throw failure;
+}
