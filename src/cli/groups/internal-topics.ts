@@ -3,6 +3,7 @@
 import { UserError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import { internalTopics } from '../../client/admin/streams-groups.ts';
+import { shellWord } from '../../platform/process/shell-word.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import { printNote } from '../output.ts';
 
@@ -19,8 +20,12 @@ export async function findInternalTopics(
 ): Promise<readonly string[]> {
   if (!deleteAllInternalTopics) return deleteInternalTopic;
   const group = await admin.streamsGroups.find(groupId);
-  if (group === null)
-    throw new UserError(`group ${groupId} is not a streams group: it has no internal topics`);
+  if (group === null) {
+    throw new UserError(
+      `group ${groupId} is not a streams group. For a Streams application with the classic protocol, ` +
+        `use odradek kafka-streams-application-reset --application-id ${shellWord(groupId)} --input-topics TOPICS`,
+    );
+  }
   const { own, others } = internalTopics(group);
   for (const topic of others)
     printNote(`keeping ${topic}: its name does not match an internal topic of ${groupId}`);

@@ -163,6 +163,7 @@ export function connectionOf(options: ToolOptions, user: string | null): Connect
     'consumer.config',
     'consumer-config',
     'admin.config',
+    'config-file',
   ];
   const commandConfig = files.map((name) => options.find(name)).find((file) => file !== undefined);
   return {

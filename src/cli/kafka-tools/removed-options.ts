@@ -10,6 +10,7 @@ import type { OptionTable } from './tool-options.ts';
 
 const NEW_NAMES: ReadonlyMap<string, string> = new Map([
   ['broker-list', 'bootstrap-server'],
+  ['bootstrap-servers', 'bootstrap-server'],
   ['whitelist', 'include'],
 ]);
 /** `kafka-acls` takes the address as `--authorizer-properties zookeeper.connect=ADDRESS`. */

@@ -1,5 +1,6 @@
 /** Lists the drop-in replacements for Kafka's tools. Each tool's code is imported lazily. */
 import { UserError } from '../../base/user-error.ts';
+import { findToolOfClass } from '../../containers/shell/tool-classes.ts';
 import type { KafkaTool } from './kafka-tool.ts';
 
 const TOOLS: { readonly [name: string]: () => Promise<KafkaTool> } = {
@@ -20,6 +21,7 @@ const TOOLS: { readonly [name: string]: () => Promise<KafkaTool> } = {
     (await import('./records/consumer-perf.ts')).consumerPerfTool,
   'kafka-delete-records': async () =>
     (await import('./records/delete-records.ts')).deleteRecordsTool,
+  'kafka-dump-log': async () => (await import('./segments/dump-log.ts')).dumpLogTool,
   'kafka-get-offsets': async () => (await import('./records/get-offsets.ts')).getOffsetsTool,
   'kafka-leader-election': async () =>
     (await import('./replication/leader-election.ts')).leaderElectionTool,
@@ -33,6 +35,8 @@ const TOOLS: { readonly [name: string]: () => Promise<KafkaTool> } = {
     (await import('./records/share-consumer-perf.ts')).shareConsumerPerfTool,
   'kafka-share-groups': async () => (await import('./groups/share-groups.ts')).shareGroupsTool,
   'kafka-storage': async () => (await import('./storage.ts')).storageTool,
+  'kafka-streams-application-reset': async () =>
+    (await import('./groups/application-reset.ts')).applicationResetTool,
   'kafka-streams-groups': async () =>
     (await import('./groups/streams-groups.ts')).streamsGroupsTool,
   'kafka-topics': async () => (await import('./topics.ts')).topicsTool,
@@ -49,7 +53,6 @@ const CONSUME_WITH_SCHEMA = 'consume --schema TOPIC';
 const OWN_COMMANDS: { readonly [tool: string]: string } = {
   'kafka-client-metrics': 'configs',
   'kafka-delegation-tokens': 'tokens',
-  'kafka-dump-log': 'dump-log',
   'kafka-features': 'features',
   'kafka-groups': 'groups',
   'kafka-avro-console-producer': PRODUCE_WITH_SCHEMA,
@@ -73,6 +76,8 @@ export async function runKafkaTool(
   runOwn: (words: readonly string[]) => Promise<unknown>,
 ): Promise<number> {
   const name = script.replace(/\.(sh|bat)$/, '');
+  if (name === 'kafka-run-class')
+    return runKafkaTool(toolOfClass(words[0]), words.slice(1), runOwn);
   if (name === 'kafka-storage' && OWN_SUBCOMMANDS.includes(words[0] ?? '')) {
     await runOwn(words);
     return 0;
@@ -83,6 +88,16 @@ export async function runKafkaTool(
     import('./removed-options.ts'),
   ]);
   return runTool(tool, replaceRemovedOptions(script, tool.options, words));
+}
+
+function toolOfClass(className: string | undefined): string {
+  if (className === undefined || /^(?:--help|-h)$/.test(className))
+    throw new UserError('usage: kafka-run-class CLASS [OPTIONS], with the class of a Kafka tool');
+  const tool = findToolOfClass(className);
+  if (tool !== undefined) return tool;
+  throw new UserError(
+    `kafka-run-class ${className} is not supported: begin with the class of one of ${KAFKA_TOOL_NAMES.join(', ')}`,
+  );
 }
 
 export async function loadKafkaTool(name: string): Promise<KafkaTool> {

@@ -1,7 +1,9 @@
 /** Resolves the `--topic` option, a name or a pattern, to topics. */
 
+import { javaHashCode } from '../../base/text/java-hash.ts';
 import { UserError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
+import type { TopicPartition } from '../../client/partition-offsets.ts';
 import { topicPattern } from '../topic-selection.ts';
 import type { ToolOptions } from './tool-options.ts';
 
@@ -23,4 +25,9 @@ export async function findTopics(admin: Admin, options: ToolOptions): Promise<st
     throw new UserError(`Topic '${wanted}' does not exist as expected`);
   }
   return names;
+}
+
+/** Computes `TopicPartition.hashCode`, which determines the order in which Kafka's tools print partitions. */
+export function partitionHashCode({ topic, partition }: TopicPartition): number {
+  return (Math.imul(31, 31 + partition) + javaHashCode(topic)) | 0;
 }

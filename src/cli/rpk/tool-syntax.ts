@@ -7,7 +7,8 @@ import { findMissingRpkOption } from './missing-options.ts';
 import { parseRpk } from './rpk-syntax.ts';
 
 export const TOOL_SYNTAX: ToolSyntax = {
-  kafkaToolNames: KAFKA_TOOL_NAMES,
+  // A replaced container has no segment files, and `kafka-dump-log` would read those of the host.
+  kafkaToolNames: KAFKA_TOOL_NAMES.filter((it) => it !== 'kafka-dump-log'),
   parseKafkaTool: async (name, args) => {
     const { options: table, shortNames } = await loadKafkaTool(name);
     const { replaced, zookeeper } = renameRemovedOptions(table, args);

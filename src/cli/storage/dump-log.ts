@@ -38,6 +38,7 @@ import {
 } from '../../protocol/records/decode-batch.ts';
 import { readInt64 } from '../../protocol/records/int64.ts';
 import { CRC_START } from '../../protocol/records/record-batch.ts';
+import { segmentBatches } from '../kafka-tools/segments/segment-batches.ts';
 import { printLine, printNote } from '../output.ts';
 import { Progress } from '../progress.ts';
 import {
@@ -49,7 +50,6 @@ import {
   readableText,
 } from './dump-decoders.ts';
 import { nestedNodeDirectories } from './node-directories.ts';
-import { segmentBatches } from './segment-batches.ts';
 
 export type DumpOptions = {
   readonly records?: boolean | undefined;
@@ -145,7 +145,8 @@ function decoderFor(path: string, options: DumpOptions): Decoder {
 
 function dumpSegment(path: string, decoder: Decoder, options: DumpOptions, emit: Emit): void {
   for (const piece of segmentBatches(path)) {
-    if ('reason' in piece) emit({ kind: 'damaged', ...piece });
+    if ('reason' in piece)
+      emit({ kind: 'damaged', position: piece.position, reason: piece.reason });
     else dumpBatch(piece.bytes, piece.position, decoder, options, emit);
   }
 }

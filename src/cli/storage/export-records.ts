@@ -18,8 +18,8 @@ import {
   lastOffset,
   producerId,
 } from '../../protocol/records/record-batch.ts';
+import { segmentBatches } from '../kafka-tools/segments/segment-batches.ts';
 import { printNote, writeOut } from '../output.ts';
-import { segmentBatches } from './segment-batches.ts';
 
 type Marker = { readonly offset: number; readonly isAbort: boolean };
 

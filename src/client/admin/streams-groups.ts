@@ -96,8 +96,12 @@ export function internalTopics(group: StreamsGroup): { own: string[]; others: st
     .map(({ name }) => name);
   const topics = [...new Set(named)].filter((topic) => !inputs.has(topic)).sort();
   const isOwn = (topic: string): boolean =>
-    topic.startsWith(`${group.groupId}-`) && INTERNAL_TOPIC.test(topic);
+    topic.startsWith(`${group.groupId}-`) && hasInternalSuffix(topic);
   return { own: topics.filter(isOwn), others: topics.filter((topic) => !isOwn(topic)) };
+}
+
+export function hasInternalSuffix(topic: string): boolean {
+  return INTERNAL_TOPIC.test(topic);
 }
 
 function subtopologiesOf({ topology }: StreamsGroup): readonly Subtopology[] {

@@ -9,6 +9,7 @@ import { anyOf } from '../../base/text/any-of.ts';
 import type { ComposeService } from '../compose/file/service.ts';
 import { MountedFiles } from '../compose/mounted-files.ts';
 import { REDPANDA_ENTRY_POINT } from '../image/images.ts';
+import { findToolOfClass } from '../shell/tool-classes.ts';
 import type { ToolSyntax } from '../shell/tool-syntax.ts';
 
 type Words = readonly string[];
@@ -54,6 +55,11 @@ const SUBCOMMANDS: ReadonlyMap<string, RegExp> = new Map(
 const RPK_STATUS = /^cluster (?:health|info)$/;
 const RPK_OUTPUT = /^(?:--format|-[dt]$|--print-(?:detailed-)?topics)/;
 const SCRIPTS_MAX = 100;
+
+/** The image's `kafka-dump-log` lacks the decoders of internal topics. */
+function runsClass([className = '', ...args]: Words): boolean {
+  return findToolOfClass(className) !== undefined && !args.some((it) => /-decoder/.test(it));
+}
 
 export class ProgramCheck {
   /** Every command that was found, with the values of the known variables. */
@@ -109,6 +115,8 @@ export class ProgramCheck {
     )
       return this.findMissing(args);
     if (name === 'rpk' || name === REDPANDA_ENTRY_POINT) return this.inRpk(args);
+    if (/^kafka-run-class(?:\.sh)?$/.test(name) && !runsClass(args))
+      return `${name} ${args[0] ?? ''}`.trim();
     if (SUBCOMMANDS.get(name)?.test(args[0] ?? '') === false) return `${name} ${args[0]}`;
     const option = args.find((it) => /^-./.test(it) && OPTIONS.get(name)?.test(it) === false);
     return option === undefined ? undefined : `${name} ${option}`;

@@ -40,6 +40,8 @@ export type Replacement = {
   readonly removed?: Words;
 };
 
+/** The image of 1.0.0 lacked these programs. A broker that runs one keeps its own image, which can read its records. */
+const LATER_PROGRAM = /\/kafka-(?:run-class|streams-application-reset)(?:\.sh)?$/;
 const TITLES: Readonly<Record<StackComponent, string>> = {
   broker: 'broker',
   zookeeper: 'stand-in for ZooKeeper',
@@ -102,7 +104,10 @@ function replace(
   const { words, fields } = commandFor(service, image);
   // Only Redpanda's image has an `rpk` that could do better than ours.
   const rpkCheck = image.kind === 'redpanda' && component !== 'broker' ? 'all' : 'none';
-  const check = new ProgramCheck(service, contents, rpkCheck);
+  const programs = [...contents.programs].filter(
+    (it) => component !== 'broker' || !LATER_PROGRAM.test(it),
+  );
+  const check = new ProgramCheck(service, { ...contents, programs: new Set(programs) }, rpkCheck);
   const { stopHooks = [] } = service;
   const missing = [
     words,

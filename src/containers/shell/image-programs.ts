@@ -1,5 +1,6 @@
 /** Finds the programs that a replaced container has because of its image, besides the usual Unix tools. */
 import { basename } from 'node:path/posix';
+import { unsupported } from '../../interpreter/process.ts';
 import { matchArgs } from '../../interpreter/utilities.ts';
 import { KAFKA_ENTRY_POINT } from '../image/images.ts';
 import { isNativeImage, NATIVE_KAFKA, runNativeKafka } from './apache-image.ts';
@@ -9,6 +10,7 @@ import { type Process, type Program, runServer } from './process.ts';
 import { rpk } from './rpk.ts';
 import { SCHEMA_PRODUCERS } from './schema-producers.ts';
 import { chpasswd, sshd } from './sshd.ts';
+import { findToolOfClass } from './tool-classes.ts';
 import { ownListeners, runKafkaTool } from './tools.ts';
 import { id } from './user-id.ts';
 import { zkServer, zookeeperServerStart, zookeeperShell } from './zookeeper.ts';
@@ -36,10 +38,10 @@ const PROGRAMS: ReadonlyMap<string, Program> = new Map(
     'zookeeper-shell': zookeeperShell,
     'kafka-storage': kafkaStorage,
     'kafka-server-start': kafkaServerStart,
-    // Scripts from before Kafka 3.0 had no other way to read offsets.
     'kafka-run-class': ([name = '', ...args], process) => {
-      matchArgs('kafka-run-class', /^(?:org\.apache\.)?kafka\.tools\.GetOffsetShell$/, [name]);
-      return runKafkaTool('kafka-get-offsets', args, process);
+      const program = findImageProgram(findToolOfClass(name) ?? '', process);
+      if (program === undefined) throw unsupported(`kafka-run-class ${name}`);
+      return program(args, process);
     },
     // Suites count the brokers of a cluster in this way.
     'kafka-metadata-shell': (args, process) => {

@@ -56,7 +56,7 @@ export async function runKafkaTool(name: string, args: Words, process: Process):
         content === null ? value : propertiesText(parseProperties(decodeProperties(content))),
       );
     if (content !== null)
-      return `--${option}=${addFile(option.endsWith('config') ? ownProperties(content, process) : content)}`;
+      return `--${option}=${addFile(/config$|^config-file$/.test(option) ? ownProperties(content, process) : content)}`;
     const [, key, path] = SCHEMA_FILE.exec(value) ?? [];
     if (path !== undefined && /prop/.test(option))
       return `--${option}=${key}=${addFile(readFile(path, process))}`;

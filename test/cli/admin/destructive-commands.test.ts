@@ -296,7 +296,7 @@ it.each<Row>([
   ['groups delete app', APP],
   [`groups delete app ${INTERNAL}`, `${APP} ${CHANGELOGS}`, 'keeping shared-changelog'],
   [`groups delete live ${INTERNAL}`, NOTHING, 'still has members'],
-  [`groups delete idle ${INTERNAL}`, NOTHING, 'not a streams group'],
+  [`groups delete idle ${INTERNAL}`, NOTHING, 'use odradek kafka-streams-application-reset'],
   [`${RESET} app ${REWIND} --execute`, 'app/lines-0=0'],
   [`${RESET} app ${REWIND} ${INTERNAL} --execute`, `app/lines-0=0 ${CHANGELOGS}`],
   [`${RESET} app ${REWIND} ${ONE_TOPIC} --execute`, 'app/lines-0=0 -app-a-changelog-0'],
@@ -336,6 +336,48 @@ it.each<Row>([
     'not part of the group',
   ],
 ])('%s changes "%s"', check);
+
+const APPLICATION = 'kafka-streams-application-reset --application-id';
+
+it.each<Row>([
+  [`${APPLICATION} app --input-topics lines`, `app/lines-0=0 ${CHANGELOGS}`],
+  [`${APPLICATION} app --input-topics lines --dry-run`, NOTHING, 'app-b-changelog'],
+  [`${APPLICATION} app --internal-topics app-a-changelog`, '-app-a-changelog-0'],
+  [`${APPLICATION} app --input-topics lines --internal-topics orders`, NOTHING, 'Invalid topic'],
+  [`${APPLICATION} app --input-topics lines --from-file beyond.csv`, NOTHING, 'no offset for'],
+  [`${APPLICATION} app --input-topics lines --to-datetime noon`, NOTHING, 'invalid time'],
+  [`${APPLICATION} ap`, NOTHING, 'internal topics []'],
+  [`${APPLICATION}=`, NOTHING, 'Missing required option'],
+  [`${APPLICATION} busy --input-topics orders`, NOTHING, "'busy' is still active"],
+  [`${APPLICATION} busy --input-topics orders --force --dry-run`, NOTHING, 'Force deleting'],
+  [`${APPLICATION} busy`, NOTHING, "'busy' is still active"],
+  [`${APPLICATION} busy --input-topics orders --force`, 'busy/orders-0=0 busy/orders-1=0'],
+  [`${APPLICATION} live`, NOTHING, "'live' is still active"],
+  [`${APPLICATION} live --force`, NOTHING, 'cannot remove the members of a streams group'],
+])('%s changes "%s"', check);
+
+it('the reset tool deletes no topic of an application whose id begins with its own', async () => {
+  const added = 'app-eu-a-changelog-0=0 app-eu=exists app-eu/lines-0=0';
+  const addOther = async (): Promise<void> => {
+    await run('topics create app-eu-a-changelog');
+    await run('groups reset-offsets app-eu --topic lines --to-earliest --execute');
+  };
+  const advice = '--internal-topics app-a-changelog,app-b-changelog';
+  await addOther();
+  await check(`${APPLICATION} app --input-topics lines`, added, advice);
+  await addOther();
+  await check(`${APPLICATION} app ${advice}`, `${added} ${CHANGELOGS}`);
+});
+
+it('the reset tool accepts a consumer group that is named after one of its stores', async () => {
+  await run('groups reset-offsets app-a --topic lines --to-earliest --execute');
+  await check(`${APPLICATION} app`, `app-a=exists app-a/lines-0=0 ${CHANGELOGS}`);
+});
+
+it('the reset tool names an internal topic that it cannot delete', async () => {
+  kafka.faults.add({ api: 'DeleteTopics', error: 'TOPIC_DELETION_DISABLED', times: 1 });
+  await check(`${APPLICATION} app`, NOTHING, 'ERROR: deleting topic app-a-changelog');
+});
 
 it('an internal topic that cannot be deleted fails the reset', async () => {
   kafka.faults.add({ api: 'DeleteTopics', error: 'TOPIC_DELETION_DISABLED', times: 1 });

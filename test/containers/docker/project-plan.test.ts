@@ -126,6 +126,7 @@ it.each([
   ['zookeeper-shell', 'cd /scripts && . ./inner.sh'],
   ['curl --retry', 'curl --retry 3 http://kafka:8081'],
   ['rpk acl create', 'rpk acl create --brokers kafka:9092'],
+  ['kafka-run-class kafka.tools.JmxTool', 'kafka-run-class kafka.tools.JmxTool'],
   ['$UNKNOWN', '$$UNKNOWN --list'],
 ])('keeps the image of a set-up container that runs %s', (program, script) => {
   const files = {
@@ -146,6 +147,7 @@ it.each([
 it.each([
   `until nc -z kafka 9092; do sleep 1; done; ${CREATE} | grep -v x`,
   'T=/opt/bitnami/kafka/bin/kafka-topics.sh; create() { "$$T" --create --topic "$$1"; }; create a',
+  'kafka-streams-application-reset --application-id a; kafka-run-class kafka.admin.TopicCommand',
   'cub kafka-ready -b kafka:9092 1 20 && curl -sX POST -H "a: b" -d @/a.json http://kafka:8081',
 ])('replaces the set-up container %s', (script) => {
   expect(plan({ ...STACK, init: setUp(script) }).outcomes['init']).toBe('set-up script');
@@ -155,7 +157,7 @@ it.each([
   ['rpk topic alter-config --append', 'rpk topic alter-config a --append cleanup.policy=compact'],
   ['rpk topic delete -r', 'O="-X brokers=kafka:9092 -r"; rpk topic delete $$O "a.*"'],
   ['rpk topic consume --rack', 'rpk topic consume a --rack r'],
-  ['rpk topic consume --offset 1:5', 'rpk topic consume a -o 1:5'],
+  ['rpk topic consume --offset 5:1', 'rpk topic consume a -o 5:1'],
   ['rpk topic produce --format %v{hex}', 'rpk topic produce a -f %v{hex}'],
   ['rpk cluster config set enable_sasl', 'rpk cluster config set enable_sasl true'],
   ['rpk cluster info --format', 'rpk cluster info --format json'],
@@ -176,12 +178,16 @@ it.each([
 });
 
 it('an option of rpk does not change the image of brokers that a script finds in ZooKeeper', () => {
-  const script = 'rpk topic create a --dry || kafka-topics --zookeeper zookeeper:2181 --list';
+  const script = 'rpk topic create a --compact || kafka-topics --zookeeper zookeeper:2181 --list';
   expect(plan({ ...STACK, init: setUp(script) }).outcomes['kafka']).toBe(BROKER);
 });
 
 it.each([
-  ['rpk topic create a --dry', 'broker'],
+  ['rpk topic create a --compact', 'broker'],
+  [
+    'kafka-run-class kafka.tools.GetOffsetShell',
+    "kept: it runs kafka-run-class, which Odradek's image cannot run",
+  ],
   [
     'rpk cluster config set auto_create_topics_enabled true',
     "kept: it runs rpk cluster config, which Odradek's image cannot run",
@@ -190,7 +196,7 @@ it.each([
   const kafka = {
     image: REDPANDA,
     entrypoint: ['sh', '-c', `rpk redpanda start & ${line}; wait`],
-    healthcheck: { test: 'rpk topic create b --dry' },
+    healthcheck: { test: 'rpk topic create b --compact' },
   };
   expect(plan({ kafka }).outcomes['kafka']).toBe(outcome);
 });

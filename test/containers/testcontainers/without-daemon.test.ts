@@ -158,6 +158,7 @@ describe('exec', () => {
   it.each([
     [`kafka-configs ${SERVER} --describe --entity-type users`, ''],
     ['kafka-run-class kafka.tools.GetOffsetShell --broker-list localhost:9092', 't:0:0\n'],
+    [`kafka-run-class.sh kafka.admin.TopicCommand ${SERVER} --list`, 't\n'],
   ])('a tool works at Kafka 3.0: %s', async (script, output) => {
     const Env = ['KAFKA_LISTENERS=PLAINTEXT://:9092', 'KAFKA_CREATE_TOPICS=t:1:1'];
     const { id } = await run.waiting({ Image: 'confluentinc/cp-kafka:7.0.1', Env });
@@ -218,6 +219,14 @@ describe('exec', () => {
     ['kafka-console-producer --producer-property ssl.keystore.location=FILE', 127, 'ssl.keystore'],
     ['echo config.providers=f > c; kafka-topics --list --command-config c', 127, 'config.prov'],
     ['kafka-storage info --config FILE', 127, 'does not imitate'],
+    ['kafka-run-class kafka.tools.StorageTool info --config FILE', 127, 'does not imitate'],
+    ['kafka-run-class kafka.tools.DumpLogSegments --files FILE', 127, 'DumpLogSegments'],
+    ['kafka-dump-log --files FILE', 127, 'kafka-dump-log'],
+    [
+      'echo config.providers=f > c; kafka-streams-application-reset --config-file c',
+      127,
+      'config.prov',
+    ],
     ['rpk topic produce t --file FILE', 127, 'rpk --file'],
     ['rpk topic create t --config FILE', 127, 'rpk --config'],
     ['rpk topic describe t -cb other.invalid:9092', 127, 'rpk -b'],

@@ -51,6 +51,7 @@ import { runTestingSuite } from './testing/testing.js';
 import { runEosSuite } from './transactions/eos-matrix.js';
 import { runStreamsSuite } from './transactions/streams.js';
 import { runStreamsGroupsSuite } from './transactions/streams-groups.js';
+import { runStreamsToolsSuite } from './transactions/streams-tools.js';
 
 /** Defines a consumer group suite for one client. `program` is called after the client has been installed. */
 function groupSuite(name, step, program, options) {
@@ -337,6 +338,12 @@ const all = [
         javaProgram('CountStream', 'streams'),
         javaProgram('StreamsTools'),
       ),
+  },
+  {
+    name: 'streams-tools',
+    needs: ['node', 'java'],
+    run: (context) =>
+      runStreamsToolsSuite(context, javaProgram('CountStream'), javaProgram('StreamsTools')),
   },
   ...withAndWithoutSendfile('kill', runKillSuite),
   {

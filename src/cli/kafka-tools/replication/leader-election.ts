@@ -1,6 +1,6 @@
 /** `odradek kafka-leader-election`: LeaderElectionCommand of Apache Kafka. */
 
-import { inHashOrderBy, javaHashCode } from '../../../base/text/java-hash.ts';
+import { inHashOrderBy } from '../../../base/text/java-hash.ts';
 import { UserError } from '../../../base/user-error.ts';
 import type { Admin } from '../../../client/admin/admin.ts';
 import type { ElectionType, PartitionResult } from '../../../client/admin/partitions.ts';
@@ -16,6 +16,7 @@ import {
   withToolAdmin,
 } from '../kafka-tool.ts';
 import type { ToolOptions } from '../tool-options.ts';
+import { partitionHashCode } from '../topic-lookup.ts';
 import { readElectionFile } from './json-files.ts';
 
 const SELECTIONS = ['topic', 'all-topic-partitions', 'path-to-json-file'];
@@ -112,11 +113,6 @@ async function elect(
     );
   }
   if (failed.length > 0) throw new UserError(`${failed.length} replica(s) could not be elected`);
-}
-
-/** TopicPartition.hashCode of Kafka's Java client. Kafka's tool prints partitions in the order of a hash set. */
-function partitionHashCode({ topic, partition }: TopicPartition): number {
-  return (Math.imul(31, 31 + partition) + javaHashCode(topic)) | 0;
 }
 
 /** Returns the error as Java prints the exception that Kafka's client throws for it. */

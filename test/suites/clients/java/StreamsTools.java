@@ -1,16 +1,28 @@
-// Kafka's own kafka-streams-groups, once for each line on standard input: the line has its arguments.
+// Kafka's own kafka-streams-groups, once for each line on standard input: the line has its arguments. If it begins with the
+// class of kafka-streams-application-reset or kafka-dump-log, that tool runs instead.
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import org.apache.kafka.common.utils.internals.Exit;
+import org.apache.kafka.tools.DumpLogSegments;
+import org.apache.kafka.tools.StreamsResetter;
 import org.apache.kafka.tools.streams.StreamsGroupCommand;
 
 public final class StreamsTools {
     /** A tool wants to end the program. */
     static final class Exited extends RuntimeException {
         private static final long serialVersionUID = 1;
+    }
+
+    static int execute(String[] words) throws Exception {
+        String[] rest = Arrays.copyOfRange(words, 1, words.length);
+        if (words[0].equals(StreamsResetter.class.getName())) return new StreamsResetter().execute(rest);
+        if (!words[0].equals(DumpLogSegments.class.getName())) return StreamsGroupCommand.execute(words);
+        DumpLogSegments.main(rest);
+        return 0;
     }
 
     public static void main(String[] args) throws Exception {
@@ -24,7 +36,7 @@ public final class StreamsTools {
             System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
             int exitCode;
             try {
-                exitCode = StreamsGroupCommand.execute(line.split(" "));
+                exitCode = execute(line.split(" "));
             } catch (Exited exited) {
                 exitCode = 1;
             }

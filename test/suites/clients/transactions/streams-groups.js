@@ -33,8 +33,8 @@ function taskNames(text = '') {
   );
 }
 
-/** Kafka's own kafka-streams-groups, with one JVM for all calls. */
-class KafkaTool {
+/** Kafka's own tools of java/StreamsTools.java, with one JVM for all calls. */
+export class KafkaTool {
   constructor(command) {
     this.lines = [];
     this.exitCode = undefined;

@@ -1,11 +1,15 @@
 /** Reads a segment file one batch at a time. */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
-import { HEADER_SIZE_BYTES, LOG_OVERHEAD_BYTES } from '../../protocol/records/record-batch.ts';
+import {
+  HEADER_SIZE_BYTES,
+  LOG_OVERHEAD_BYTES,
+  MAGIC_POSITION,
+} from '../../../protocol/records/record-batch.ts';
 
-/** A batch, or the reason why the rest of the file cannot be read. */
+/** A batch, or the reason why the rest of the file cannot be read. It is truncated if the file ends within a batch. */
 type SegmentPiece =
   | { readonly position: number; readonly bytes: Buffer }
-  | { readonly position: number; readonly reason: string };
+  | { readonly position: number; readonly reason: string; readonly isTruncated: boolean };
 
 export function* segmentBatches(path: string): Generator<SegmentPiece> {
   const file = openSync(path, 'r');
@@ -19,7 +23,9 @@ export function* segmentBatches(path: string): Generator<SegmentPiece> {
           ? 0
           : prefix.readInt32BE(8) + LOG_OVERHEAD_BYTES;
       if (sizeBytes < HEADER_SIZE_BYTES || position + sizeBytes > size) {
-        yield { position, reason: `${size - position} bytes do not form a complete batch` };
+        const reason = `${size - position} bytes do not form a complete batch`;
+        const isTruncated = sizeBytes >= HEADER_SIZE_BYTES || size - position <= MAGIC_POSITION + 1;
+        yield { position, reason, isTruncated };
         return;
       }
       const bytes = Buffer.alloc(sizeBytes);
