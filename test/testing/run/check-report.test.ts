@@ -212,10 +212,18 @@ describe('a check without a finding', () => {
     [
       'the command failed (exit code 1)',
       { exitStatus: 1 },
-      /runs, but the tests failed under a write that keeps failing$/,
+      /^odradek check: the tests failed under a write that keeps failing, but .* runs$/,
     ],
-    ['the command failed (exit code 1)', { exitStatus: 1, ...STOPPED }, NO_LOSS],
-    ['the consumer stopped', STOPPED, NO_LOSS],
+    [
+      'the command failed (exit code 1)',
+      { exitStatus: 1, ...STOPPED },
+      new RegExp(`^odradek check: the tests failed under a write .*${NO_LOSS.source}`),
+    ],
+    [
+      'the consumer stopped',
+      STOPPED,
+      new RegExp(`^odradek check: no bug found.*${NO_LOSS.source}`),
+    ],
   ])('does not call a point passed at which %s, with %j', async (doubt, result, ending) => {
     const { status, lines, junit } = await check((it) => it.type === 'refuse' && result);
     expect(status).toBe(0);
@@ -229,7 +237,7 @@ describe('a check without a finding', () => {
   it('does not call a point passed whose tests have failed in an earlier form', async () => {
     const { lines } = await check(failsAt('rewind'), {}, { kinds: ['redeliver'] });
     expect(lines.filter((it) => it.endsWith('passed'))).toEqual([]);
-    expect(lines.at(-1)).toMatch(/covered 1 of 1 point.*the tests failed/);
+    expect(lines.at(-1)).toMatch(/check: the tests failed.*covered 1 of 1 point/);
   });
 
   const reportOf = (lines: readonly string[]): string[] =>
@@ -280,7 +288,9 @@ describe('a check without a finding', () => {
 
   it('says in its last line that the tests failed at a point which is not covered', async () => {
     const { lines } = await check(failsAt('join'));
-    expect(lines.at(-1)).toMatch(/no bug found.*but the tests failed under a second member$/);
+    expect(lines.at(-1)).toMatch(
+      /^odradek check: the tests failed under a second member, but that proves no bug: covered/,
+    );
   });
 
   it('names the places of a run with several points', async () => {

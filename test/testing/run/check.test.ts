@@ -256,7 +256,7 @@ it('reports a failed run whose points all pass alone', async () => {
     kinds: ['redeliver'],
   });
   expect(status).toBe(0);
-  expect(text).toMatch(/no bug found.*but the tests failed/);
+  expect(text).toMatch(/the tests failed under .*, but that proves no bug/);
 });
 
 it('tries the slow faults only when the postponed points of the others are done', async () => {

@@ -44,8 +44,9 @@ export function renderCheck(report: CheckReport, { fails, failOnLines }: Job): R
   const notes = findings.filter((it) => !it.fails);
   const explanation = explanationLines(report);
   const remarks = [...findingLines(notes), ...remarkLines(report, failOnLines.length)];
-  const ending = `${doubtsText(report)}${report.shortfall === null ? '' : `; ${report.shortfall}`}`;
-  const summary = `odradek check: ${verdictText(report)}: ${report.coverage}${ending}`;
+  const { start, end } = doubtTexts(report);
+  const ending = `${end}${report.shortfall === null ? '' : `; ${report.shortfall}`}`;
+  const summary = `odradek check: ${start ?? verdictText(report)}: ${report.coverage}${ending}`;
   const whole: Check = {
     title: verdictText(report),
     text: [summary, ...explanation].join('\n'),
@@ -92,15 +93,21 @@ function verdictText({ verdict, promise }: CheckReport): string {
   }[verdict];
 }
 
-/** A correct consumer may stop at a refused write, and its tests then fail. Only the other failures qualify the verdict. */
-function doubtsText({ verdict, results }: CheckReport): string {
-  if (verdict !== 'noBugFound' && verdict !== 'incomplete') return '';
+/**
+ * Returns what the last line says about the points without a finding at which the tests failed or the consumer stopped. `start`
+ * replaces "no bug found", which a reader would take for passed tests.
+ */
+function doubtTexts({ verdict, results }: CheckReport): { start: string | null; end: string } {
+  if (verdict !== 'noBugFound' && verdict !== 'incomplete') return { start: null, end: '' };
   const doubtful = results.filter(isInDoubt);
-  const failed = doubtful.filter(({ doubt }) => !doubt!.hasLeftInput);
-  const faults = formatList([...new Set(failed.map(({ point }) => point.title))]);
-  const stoppedCount = doubtful.length - failed.length;
-  const stopped = `at ${formatCount(stoppedCount, 'point')}, a refused write left its input uncommitted, which loses no record`;
-  return `${failed.length > 0 ? `, but the tests failed under ${faults}` : ''}${stoppedCount > 0 ? `; ${stopped}` : ''}`;
+  const failed = doubtful.filter(({ doubt }) => doubt!.type === 'commandFailed');
+  const failures = `the tests failed under ${formatList([...new Set(failed.map(({ point }) => point.title))])}`;
+  const stoppedCount = doubtful.filter(({ doubt }) => doubt!.hasLeftInput).length;
+  const stopped = `; at ${formatCount(stoppedCount, 'point')}, a refused write left its input uncommitted, which loses no record`;
+  const end = stoppedCount > 0 ? stopped : '';
+  if (failed.length === 0) return { start: null, end };
+  if (verdict === 'incomplete') return { start: null, end: `, but ${failures}${end}` };
+  return { start: `${failures}, but that proves no bug`, end };
 }
 
 function explanationLines(report: CheckReport): string[] {
