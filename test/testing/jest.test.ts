@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { BrokerProcess } from '../../src/broker/runtime/broker-process.ts';
 import { Client } from '../../src/client/client.ts';
-import { CLEANUPS_KEY, type Cleanup } from '../../src/testing/jest/cleanups.ts';
+import { BEFORE_EACH_KEY, CLEANUPS_KEY, type Cleanup } from '../../src/testing/jest/cleanups.ts';
 import { ownBroker, ownTopics, sharedBroker } from '../../src/testing/jest/index.ts';
 import { openRecording } from '../../src/testing/library/recording.ts';
 import { temporaryDirectory } from '../support/temporary-directory.js';
@@ -15,7 +15,7 @@ type Hook = () => Promise<void>;
 function inJest(): { begin(): Promise<void>; end(hasFailed?: boolean): Promise<void> } {
   const hooks: Hook[] = [];
   const endings: Cleanup[] = [];
-  vi.stubGlobal('beforeEach', (hook: Hook) => hooks.push(hook));
+  vi.stubGlobal(BEFORE_EACH_KEY, (hook: Hook) => hooks.push(hook));
   Object.assign(globalThis, { [CLEANUPS_KEY]: endings });
   return {
     begin: async () => {

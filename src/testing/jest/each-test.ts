@@ -2,7 +2,7 @@
 
 import { reportOptionsFor } from '../faults/report-options.ts';
 import type { ReportOptions } from '../faults/types.ts';
-import { CLEANUPS_KEY, type Cleanup } from './cleanups.ts';
+import { BEFORE_EACH_KEY, CLEANUPS_KEY, type Cleanup } from './cleanups.ts';
 
 export type Opened<Kafka> = {
   readonly kafka: Kafka;
@@ -12,7 +12,7 @@ export type Opened<Kafka> = {
 };
 
 type JestGlobals = {
-  readonly beforeEach?: (act: () => Promise<void>) => void;
+  readonly [BEFORE_EACH_KEY]?: (act: () => Promise<void>) => void;
   readonly [CLEANUPS_KEY]?: Cleanup[];
 };
 
@@ -21,7 +21,7 @@ type JestGlobals = {
  * hook.
  */
 export function forEachTest<Kafka extends object>(open: () => Promise<Opened<Kafka>>): Kafka {
-  const { beforeEach, [CLEANUPS_KEY]: endings } = globalThis as JestGlobals;
+  const { [BEFORE_EACH_KEY]: beforeEach, [CLEANUPS_KEY]: endings } = globalThis as JestGlobals;
   if (beforeEach === undefined || endings === undefined) {
     throw new Error(
       "odradek/jest works only in Jest test files, and requires testEnvironment: 'odradek/jest/environment'",

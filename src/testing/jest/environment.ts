@@ -3,7 +3,7 @@
  * `odradek/jest`.
  */
 import { loadPackage } from '../../base/load-package.ts';
-import { CLEANUPS_KEY, type Cleanup } from './cleanups.ts';
+import { BEFORE_EACH_KEY, CLEANUPS_KEY, type Cleanup } from './cleanups.ts';
 
 /**
  * The part of Jest's environment that is used here. It is declared locally, so that this package's types do not depend
@@ -11,7 +11,11 @@ import { CLEANUPS_KEY, type Cleanup } from './cleanups.ts';
  */
 type NodeEnvironment = { readonly global: object; teardown(): Promise<void> };
 type NewEnvironment = new (...options: readonly never[]) => NodeEnvironment;
-type TestEvent = { readonly name: string; readonly test?: { readonly errors: unknown[] } };
+type TestEvent = {
+  readonly name: string;
+  readonly test?: { readonly errors: unknown[] };
+  readonly runtimeGlobals?: { readonly beforeEach: unknown };
+};
 
 const jestsOwn = loadPackage('jest-environment-node') as {
   readonly TestEnvironment: NewEnvironment;
@@ -26,7 +30,9 @@ class KafkaEnvironment extends NodeTestEnvironment {
     Object.assign(this.global, { [CLEANUPS_KEY]: this.endings });
   }
 
-  async handleTestEvent({ name, test }: TestEvent): Promise<void> {
+  async handleTestEvent({ name, test, runtimeGlobals }: TestEvent): Promise<void> {
+    if (name === 'setup')
+      Object.assign(this.global, { [BEFORE_EACH_KEY]: runtimeGlobals?.beforeEach });
     if (name === 'test_done') await this.end(test!.errors);
   }
 

@@ -73,6 +73,19 @@ const runners = [
     exitCode: 1,
     prints: REPORTS,
   },
+  {
+    name: 'jest, without globals',
+    example: '..',
+    args: [
+      ...jest('.'),
+      '--injectGlobals=false',
+      '--testMatch',
+      '**/without-globals.test.cjs',
+      '--config',
+      'examples/jest-shared/jest.config.js',
+      LONG_TIMEOUT,
+    ],
+  },
   { name: 'jest, hosted brokers', example: 'jest-hosted', args: [...jest('.'), LONG_TIMEOUT] },
   { name: 'ts-jest', example: 'ts-jest', args: jest('.') },
 ];

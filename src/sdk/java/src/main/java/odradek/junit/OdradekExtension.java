@@ -100,7 +100,9 @@ final class OdradekExtension implements ParameterResolver, BeforeEachCallback, A
         }
         for (ExtensionContext owner = context;; owner = owner.getParent().orElseThrow()) {
             var annotation = AnnotationSupport.findAnnotation(owner.getElement(), EmbeddedOdradek.class);
-            if (annotation.isPresent()) {
+            // Each invocation of a @ParameterizedClass has a context for the same class, but afterAll gets only their parent.
+            boolean isInvocation = owner.getParent().flatMap(ExtensionContext::getElement).equals(owner.getElement());
+            if (annotation.isPresent() && !isInvocation) {
                 return owner.getStore(NAMESPACE).getOrComputeIfAbsent(
                     owner.getRequiredTestClass(),
                     key -> new Held(BrokerOptions.of(annotation.get(), UnaryOperator.identity()).start()),
