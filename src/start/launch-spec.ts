@@ -60,8 +60,6 @@ type LogSpec = {
   readonly isLogPretty?: boolean | undefined;
   /** Default: standard error. */
   readonly logOutput?: LogOutput | undefined;
-  /** The warnings that arose during the translation. They are reported after those about the config. */
-  readonly warnings?: readonly string[] | undefined;
   /** Reports a warning about the description. Default: logs it. */
   readonly onWarning?: ((text: string) => void) | undefined;
 };

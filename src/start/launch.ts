@@ -138,7 +138,7 @@ export class Launch<Own extends Nodes = Nodes> implements NodeContext {
     // A stack's own controller keeps its id and its listeners whatever the overrides say.
     const brokers = spec.cluster === undefined ? distinct : distinct.filter((it) => it.isBroker);
     const ofOverrides = brokers.flatMap((config) => overrideWarnings(config, spec));
-    for (const text of [...ofConfigs, ...ofOverrides, ...(spec.warnings ?? [])]) this.warn(text);
+    for (const text of [...ofConfigs, ...ofOverrides]) this.warn(text);
     const listeners = configs.flatMap((it) => [it.listeners, it.adminListener ?? []].flat());
     this.configuredPorts = [...listeners, ...this.prepared].map(({ port }) => port);
     await spec.checkConfigs?.(configs, this.prepared);

@@ -26,7 +26,7 @@ import { QUICK_RESTART_CONFIG } from '../../start/development-defaults.ts';
 import { readNodeConfig } from '../../start/node-config.ts';
 import { TOOL_SYNTAX } from '../rpk/tool-syntax.ts';
 import type { Announcer } from '../start/announce.ts';
-import { dataDirWarnings, findMemoryOption, overridesOf } from '../start/broker-options.ts';
+import { checkDataDirIsUsed, findMemoryOption, overridesOf } from '../start/broker-options.ts';
 import { projectChoiceOf } from '../start/compose-options.ts';
 import { stopOnSignals, stopWithOwner } from '../start/shutdown.ts';
 import { stackLines, upCommand } from './stack-lines.ts';
@@ -135,14 +135,14 @@ function storageOf(
   project: ComposeProject,
 ): { dataDir: string | undefined; stampDir?: string; warnings: readonly string[] } {
   const dataDir = dataDirOf(options, project);
-  const warnings = dataDirWarnings(options);
+  checkDataDirIsUsed(options);
   const link = unnamedLinkOf(options, project);
-  if (dataDir === undefined || link === null) return { dataDir, warnings };
+  if (dataDir === undefined || link === null) return { dataDir, warnings: [] };
   const stampDir = cachedStampDir(dataDir, process.env);
   const warning =
     `${link} is a symbolic link: the brokers keep their data behind it, ` +
     `but completed set-up scripts are recorded in ${stampDir}`;
-  return { dataDir, stampDir, warnings: [...warnings, warning] };
+  return { dataDir, stampDir, warnings: [warning] };
 }
 
 /** Returns the link through which the stack reaches its data, unless the user has named the directory. */

@@ -1,5 +1,6 @@
 /** The options that describe a broker or a local cluster. `odradek start` and `odradek run` share them. */
 import { type Command, InvalidArgumentError, Option, type OptionValues } from 'commander';
+import { UserError } from '../../base/user-error.ts';
 import {
   DEFAULT_CONNECT_PORT,
   DEFAULT_REGISTRY_PORT,
@@ -151,12 +152,11 @@ export function findMemoryOption(options: OptionValues): string | null {
   return isOverridden ? '--override odradek.memory' : null;
 }
 
-/** Returns the warning about a `--data-dir` that has no effect, if one is due. */
-export function dataDirWarnings(options: OptionValues): string[] {
-  const [{ dataDir }, option] = [options, findMemoryOption(options)];
-  return dataDir === undefined || option === null
-    ? []
-    : [`--data-dir is ignored because ${option} is set: ${dataDir}`];
+/** Throws for a `--data-dir` that would stay empty, because the data that the user means to keep would be lost. */
+export function checkDataDirIsUsed(options: OptionValues): void {
+  const option = findMemoryOption(options);
+  if (options['dataDir'] === undefined || option === null) return;
+  throw new UserError(`--data-dir cannot be combined with ${option}, which writes nothing to disk`);
 }
 
 /** Each option of Connect implies `--connect`. */

@@ -11,7 +11,12 @@ import type { TopicSteps } from '../../start/launch.ts';
 import type { Passwords } from '../../start/security/node-security.ts';
 import type { ServiceSpec } from '../../start/services/service-spec.ts';
 import type { InitialTopics } from '../../testing/seeding/initial-topics.ts';
-import { dataDirWarnings, findMemoryOption, overridesOf, runsConnect } from './broker-options.ts';
+import {
+  checkDataDirIsUsed,
+  findMemoryOption,
+  overridesOf,
+  runsConnect,
+} from './broker-options.ts';
 import type { LoadedSnapshot } from './from-snapshot.ts';
 import type { StartOptions } from './start.ts';
 
@@ -25,6 +30,7 @@ export async function planStart(
   const brokers = clusterSizeOf(snapshot?.cluster?.brokerCount ?? options['brokers'], ports);
   // A container also takes the file from a variable, because its command line usually belongs to another image.
   const inContainer = options['container'] === true ? environment['ODRADEK_TOPICS_FILE'] : '';
+  checkDataDirIsUsed(options);
   const docker = await dockerAddressOf(options);
   return {
     ...plainOptionsOf(options, environment),
@@ -34,7 +40,6 @@ export async function planStart(
     users: await usersOf(options['user'], environment),
     services: servicesOf(options, environment, docker),
     topics: await readTopics(options['topic'], options['topics'] ?? (inContainer || undefined)),
-    warnings: dataDirWarnings(options),
   };
 }
 

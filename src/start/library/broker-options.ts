@@ -24,7 +24,7 @@ export type StartBrokerOptions = ServiceOptions & {
   /** The data directory, in Apache Kafka's format. Default: none, so all data stays in memory. */
   readonly dataDir?: string;
   /**
-   * Whether all data stays in memory. If true, `dataDir` is ignored with a warning. If false and `dataDir` is not set,
+   * Whether all data stays in memory. True cannot be combined with `dataDir`. If false and `dataDir` is not set,
    * data goes to `log.dirs` or `./odradek-data`. Default: true unless `dataDir` is set.
    */
   readonly memory?: boolean;

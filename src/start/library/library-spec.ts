@@ -57,12 +57,11 @@ const OFFSET_FLUSH_INTERVAL_MS = 100;
 
 export function brokerSpec(options: StartBrokerOptions): LaunchSpec {
   const { port, dataDir, memory = dataDir === undefined, recordMegabytes } = options;
-  // The combination is allowed for compatibility, but would lose data silently.
-  const warnings =
-    memory && dataDir !== undefined
-      ? [`dataDir is ignored because memory is true: ${dataDir}`]
-      : [];
-  return { ...commonSpec('startBroker', options), port, memory, recordMegabytes, warnings };
+  if (memory && dataDir !== undefined)
+    throw new TypeError(
+      'dataDir cannot be combined with memory: true, which writes nothing to disk',
+    );
+  return { ...commonSpec('startBroker', options), port, memory, recordMegabytes };
 }
 
 export function clusterSpec(options: StartClusterOptions): LaunchSpec {

@@ -417,14 +417,10 @@ describe('options', () => {
     warned.mockRestore();
   });
 
-  it('options that leave the data directory unused cause a warning', async () => {
-    const warned = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  it('options that leave the data directory unused fail startup', async () => {
     const dataDir = join(newDirectory(), 'data');
-    await start({ dataDir, memory: true });
-    const text = `dataDir is ignored because memory is true: ${dataDir}`;
-    expect(warned.mock.calls).toEqual([[text, 'OdradekWarning']]);
+    await expect(start({ dataDir, memory: true })).rejects.toThrow('dataDir cannot be combined');
     expect(existsSync(dataDir)).toBe(false);
-    warned.mockRestore();
   });
 });
 

@@ -258,16 +258,11 @@ describe('overrides', () => {
   it.each(['children', 'compose'] as const)(
     'odradek.memory=true keeps %s from using a data directory',
     async (mode) => {
-      const { config, warnings } = await tryMode(mode, [
-        '-d',
-        'unused',
-        '-o',
-        'odradek.memory=true',
-      ]);
-      expect(config!.logDirs.join()).not.toContain('unused');
-      expect(warnings).toEqual([
-        '--data-dir is ignored because --override odradek.memory is set: unused',
-      ]);
+      const memory = ['-o', 'odradek.memory=true'];
+      expect((await tryMode(mode, memory)).config!.boolean('odradek.memory')).toBe(true);
+      expect((await tryMode(mode, ['-d', 'unused', ...memory])).error).toContain(
+        '--data-dir cannot be combined with --override odradek.memory',
+      );
     },
   );
 

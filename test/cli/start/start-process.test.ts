@@ -96,18 +96,15 @@ it.runIf(process.platform === 'linux')(
   },
 );
 
-describe('a --data-dir that --memory ignores', () => {
+describe('a --data-dir with --memory', () => {
   it.each([
     ['one broker', []],
     ['a cluster', ['--brokers', '2']],
-  ])('warns that --memory ignores --data-dir: %s', async (_, more) => {
+  ])('refuses --memory with --data-dir: %s', async (_, more) => {
     const unused = join(directory, 'unused');
     const program = new Odradek([...ONE, '--memory', '--data-dir', unused, ...more]);
-    await program.serving();
-    expect(await program.stop()).toBe(0);
-    const warning = `--data-dir is ignored because --memory is set: ${unused}`;
-    // A log line is JSON, which doubles the backslashes of a Windows path.
-    expect(program.output.replaceAll('\\\\', '\\').split(warning)).toHaveLength(2);
+    expect(await program.ended).toBe(1);
+    expect(program.output).toContain('--data-dir cannot be combined with --memory');
     expect(existsSync(unused)).toBe(false);
   });
 });
