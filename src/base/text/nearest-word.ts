@@ -31,11 +31,52 @@ export function likelyName(
   names: Iterable<string>,
   mostChanges: number,
 ): string | null {
-  const stem = stemOf(name);
-  const others = [...names].filter(
-    (it) => nearestWord(name, [it], mostChanges) !== null && stemOf(it) !== stem,
-  );
-  return nearestWord(name, others, mostChanges);
+  return likelyNames(() => names, mostChanges)(name);
+}
+
+/** Returns `likelyName` for many lookups. It reads the names at the first one, and compares only those that can be close. */
+export function likelyNames(
+  listNames: () => Iterable<string>,
+  mostChanges: number,
+): (name: string) => string | null {
+  let entries: { name: string; stem: string; pairs: Int32Array }[] | undefined;
+  const known = new Map<string, string | null>();
+  return (name) => {
+    if (known.has(name)) return known.get(name)!;
+    entries ??= Array.from(listNames(), (it) => ({
+      name: it,
+      stem: stemOf(it),
+      pairs: pairsOf(it),
+    }));
+    const [stem, pairs] = [stemOf(name), pairsOf(name)];
+    // A change removes at most three pairs of adjacent characters.
+    const close = entries.filter(
+      (it) => sharesPairs(pairs, it.pairs, 3 * mostChanges) && it.stem !== stem,
+    );
+    const names = close.map((it) => it.name);
+    known.set(name, nearestWord(name, names, mostChanges));
+    return known.get(name)!;
+  };
+}
+
+/** Returns the pairs of adjacent characters, hashed into a set of 256 bits. */
+function pairsOf(name: string): Int32Array {
+  const [text, bits] = [name.toLowerCase(), new Int32Array(8)];
+  for (let at = 1; at < text.length; at++) {
+    const bit = Math.imul((text.charCodeAt(at - 1) << 8) + text.charCodeAt(at), 0x9e3779b1) >>> 24;
+    bits[bit >> 5]! |= 1 << (bit & 31);
+  }
+  return bits;
+}
+
+function sharesPairs(pairs: Int32Array, others: Int32Array, missingMax: number): boolean {
+  let missingCount = 0;
+  for (let at = 0; at < pairs.length; at++) {
+    for (let bits = pairs[at]! & ~others[at]!; bits !== 0; bits &= bits - 1) {
+      if (++missingCount > missingMax) return false;
+    }
+  }
+  return true;
 }
 
 function stemOf(name: string): string {

@@ -3,7 +3,7 @@
  * what these members fetch, and a third broker may coordinate the transaction that blocks them.
  */
 import { javaAddress } from '../../../base/text/java-address.ts';
-import { likelyName } from '../../../base/text/nearest-word.ts';
+import { likelyNames } from '../../../base/text/nearest-word.ts';
 import type { Reason } from './explanation.ts';
 import { fetchActivityOf, fetchedPartitionKey } from './fetch-activity.ts';
 import { TOPIC_TYPOS_MAX } from './finding.ts';
@@ -25,7 +25,10 @@ export class ClusterView implements WhyView {
   readonly clients: readonly ClientFacts[];
   readonly transactions: readonly TransactionFacts[];
   private readonly partitionCountByTopic: Map<string, number> = new Map();
-  private readonly likelyByMissingTopic: Map<string, string | null> = new Map();
+  readonly findLikelyTopic: (missingTopic: string) => string | null = likelyNames(
+    () => this.partitionCountByTopic.keys(),
+    TOPIC_TYPOS_MAX,
+  );
   private readonly partitionByKey: Map<string, PartitionFacts> = new Map();
   private readonly transactionByProducer: ReadonlyMap<number, TransactionFacts>;
   private readonly deliveriesByGroup: Map<string, DeliveryFacts[]> = new Map();
@@ -88,16 +91,6 @@ export class ClusterView implements WhyView {
 
   partitionCountOf(topic: string): number | null {
     return this.partitionCountByTopic.get(topic) ?? null;
-  }
-
-  findLikelyTopic(missingTopic: string): string | null {
-    const { likelyByMissingTopic: known, partitionCountByTopic } = this;
-    if (!known.has(missingTopic))
-      known.set(
-        missingTopic,
-        likelyName(missingTopic, partitionCountByTopic.keys(), TOPIC_TYPOS_MAX),
-      );
-    return known.get(missingTopic)!;
   }
 
   findPartition(topic: string, partition: number): PartitionFacts | undefined {
