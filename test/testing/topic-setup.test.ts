@@ -55,10 +55,10 @@ it('odradek start creates the topics of --topic with only a SASL listener', asyn
 it('records() warns of a topic that does not exist, and suggests a similar one', async () => {
   await using kafka = await startTestBroker({ topics: { orders: {} }, timeoutMs: 60_000 });
   const warned = once(process, 'warning');
-  expect(await kafka.records('oders')).toEqual([]);
+  expect(await kafka.records('borders')).toEqual([]);
   expect((await warned)[0]).toMatchObject({
     name: 'OdradekWarning',
-    message: 'topic oders does not exist, so it has no records: did you mean orders?',
+    message: 'topic borders does not exist, so it has no records: did you mean orders?',
   });
 });
 

@@ -79,7 +79,8 @@ func (k *Kafka) Produce(topic string, records ...Record) {
 }
 
 // Records returns the committed records that a topic has now, with its partitions merged by timestamp. A topic
-// that does not exist counts as empty, and is reported in the test's log.
+// that does not exist counts as empty, and is reported in the test's log. A likely typo fails the test, as does a
+// record that a client wrote without the id of the topic's schema.
 func (k *Kafka) Records(topic string) []StoredRecord {
 	k.t.Helper()
 	return k.read(topic, k.recordsQuery())

@@ -3,6 +3,7 @@ import type { Client } from '../../client/client.ts';
 import { waitAtMost } from '../../platform/timers.ts';
 import { acceptedOf } from '../audit/audit-options.ts';
 import type { GroupInspector } from '../groups/group-inspector.ts';
+import { producersIn } from '../topics/plain-records.ts';
 import type { AuditOptions, AuditReport } from '../verdict/findings/report-types.ts';
 import type { TestingClient } from './testing-client.ts';
 
@@ -34,6 +35,10 @@ export function remoteGroupInspector(
       if (!(await waitAtMost(client.fetchNodeIds(), EXPLANATION_TIMEOUT_MS))) return [];
       const signal = AbortSignal.timeout(CAUSES_TIMEOUT_MS);
       return (await api.call('POST /testing/causes', { body: { ...query, name }, signal })).hints;
+    },
+    producers: async (topic, partition) => {
+      const { items } = await api.call('GET /testing/requests', { query: { api: 'Produce' } });
+      return producersIn(items, topic, partition);
     },
     positions: (group) => api.call('GET /testing/positions', { query: { group } }),
     noteReady: (group) => api.call('POST /testing/positions', { query: { group } }),

@@ -101,7 +101,7 @@ export const ROUTES = {
   'POST /testing/topics': { field: 'name' } as Json<{ name: string }, WaitOptions, NewTopic>,
   'GET /testing/records/:topic': { field: 'items', isExact: true } as Json<
     RecordList,
-    Omit<ReadOptions, 'decode'>
+    Omit<ReadOptions, 'decode'> & { rawValues: boolean }
   >,
   'POST /testing/records/:topic': { field: 'count' } as Json<
     { count: number },

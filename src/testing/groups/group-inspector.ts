@@ -1,11 +1,13 @@
 /** What the brokers know about a group but do not report over the Kafka protocol. */
 import type { ProcessView } from '../../broker/inspect/process-view.ts';
 import { topicPartitionKey } from '../../client/partition-offsets.ts';
+import type { TestFaults } from '../faults/faults.ts';
+import { type FindProducers, producersIn } from '../topics/plain-records.ts';
 import type { FindCauses } from '../wait.ts';
 import { type ExplainGroup, localGroupExplainer } from './explain-group.ts';
 import type { GroupMember } from './group-types.ts';
 import type { GroupView } from './group-view.ts';
-import type { PositionTracker, TrackedMember } from './position-tracker.ts';
+import type { TrackedMember } from './position-tracker.ts';
 
 export type GroupPositions = {
   /** The members that joined while the brokers were running. */
@@ -17,6 +19,7 @@ export type GroupPositions = {
 export type GroupInspector = {
   readonly why: ExplainGroup;
   readonly causes: FindCauses;
+  readonly producers: FindProducers;
   readonly positions: (groupId: string) => Promise<GroupPositions>;
   /** Tells the brokers that `ready` returns, so that they warn if a member still skips a later record. */
   readonly noteReady: (groupId: string) => Promise<void>;
@@ -25,12 +28,14 @@ export type GroupInspector = {
 /** Returns the insight of the brokers in this process. */
 export function localGroupInspector(
   processes: () => readonly ProcessView[],
-  tracker: PositionTracker,
-  causes: FindCauses,
+  faults: TestFaults,
 ): GroupInspector {
+  const tracker = faults.positions;
   return {
     why: localGroupExplainer(processes),
-    causes,
+    causes: async (query) => faults.causes.waitLines(query),
+    producers: async (topic, partition) =>
+      producersIn(faults.requests({ api: 'Produce' }), topic, partition),
     positions: async (groupId) => ({
       members: tracker.membersOf(groupId),
       sharePartitions: processes()

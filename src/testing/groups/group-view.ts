@@ -1,4 +1,5 @@
 /** A group's members and progress, in the same form for every group type. */
+import { findLikelyTypo } from '../../base/text/likely-typo.ts';
 import { Admin } from '../../client/admin/admin.ts';
 import type { Offsets } from '../../client/admin/offsets.ts';
 import { startOffsets } from '../../client/admin/share-groups.ts';
@@ -51,6 +52,15 @@ export async function noSuchGroupText(client: Client): Promise<string> {
   const shown = groups.slice(0, SHOWN_GROUPS_MAX).map(({ groupId }) => groupId);
   if (groups.length > shown.length) shown.push(`and ${groups.length - shown.length} more`);
   return `${text} (existing groups: ${shown.join(', ')})`;
+}
+
+/** Throws if the group does not exist and its id is a likely typo, because such a group has no members and no offsets. */
+export async function checkGroupId(client: Client, { groupId, state }: GroupView): Promise<void> {
+  if (state !== 'Dead') return;
+  const groups = await new Admin(client).groups.list().catch(() => []);
+  const ids = groups.map((it) => it.groupId);
+  const meant = ids.includes(groupId) ? null : findLikelyTypo(groupId, ids);
+  if (meant !== null) throw new Error(`group ${groupId} does not exist: did you mean ${meant}?`);
 }
 
 function byTopic(

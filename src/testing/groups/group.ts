@@ -10,6 +10,7 @@ import { reasonsOf } from './explain-group.ts';
 import { findPositionGap, type GroupInspector } from './group-inspector.ts';
 import type { GroupMember, ReadyOptions, ResetOptions, TestGroup } from './group-types.ts';
 import {
+  checkGroupId,
   type GroupView,
   noSuchGroupText,
   type Progress,
@@ -76,6 +77,7 @@ export function testGroup(
     offsets: async (options = {}) => {
       checkOptions('offsets', options, WAIT_OPTION_TYPES);
       return wait(`the offsets of group ${groupId}`, options.timeoutMs, async (group) => {
+        await checkGroupId(client, group);
         const progress = (await readProgress(client, group)) ?? [];
         const committed = progress.flatMap(({ topic, partition, offset, end }) => {
           return offset === null ? [] : [{ topic, partition, offset, end }];
@@ -108,6 +110,7 @@ async function pollReady(
   const isFull = members === undefined ? length > 0 : length === members;
   const isAssigned = isFull && (length === 0 || hasSettled(group));
   if (!isAssigned) return { instead: await describe(client, group) };
+  await checkGroupId(client, group);
   if (positions === false || length === 0) return { found: group.members };
   const patienceMs = Math.min(Math.max(timeoutMs / 2, IDLE_MS.min), IDLE_MS.max);
   const known = await insight.positions(group.groupId);

@@ -26,8 +26,9 @@ export function hostedTopics<Values extends TopicValues>(api: BrokerApi): TopicA
       const body = ([records].flat() as NewRecord[]).map(toJson);
       await api.wait('POST /testing/records/:topic', { id: topic, query, body });
     },
-    records: async <Value>(topic: string, { decode, ...query }: ReadOptions<Value> = {}) => {
+    records: async <Value>(topic: string, { decode, ...options }: ReadOptions<Value> = {}) => {
       checkName('topic', topic);
+      const query = { ...options, ...(decode !== undefined && { rawValues: true }) };
       const found = await api.wait('GET /testing/records/:topic', { id: topic, query });
       if (found.warning !== undefined) process.emitWarning(found.warning, 'OdradekWarning');
       const records: TestRecord[] = [];

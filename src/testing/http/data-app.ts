@@ -107,12 +107,14 @@ function addTopicRoutes(app: FastifyInstance, withContext: WithContext, host: Da
       ...numberIn(query, 'count'),
       ...numberIn(query, 'partition'),
       ...flagIn(query, 'schema'),
+      ...flagIn(query, 'rawValues'),
       ...viewIn(query),
       timeoutMs: timeoutOf(query),
     };
     const { records, warning } = await withContext(request, (context) => {
       const topic = params['topic']!;
-      return withCauses(read(context, topic, options, RECORDS_BYTES_MAX), host.causes, { topic });
+      const reading = read(context, topic, options, host.producers, RECORDS_BYTES_MAX);
+      return withCauses(reading, host.causes, { topic });
     });
     const more = warning === undefined ? '' : `,"warning":${JSON.stringify(warning)}`;
     const json = `{"items":[${records.map(recordToJson).join(',')}]${more}}`;
@@ -121,10 +123,11 @@ function addTopicRoutes(app: FastifyInstance, withContext: WithContext, host: Da
 }
 
 function addGroupRoutes(app: FastifyInstance, withContext: WithContext, host: DataHost): void {
-  const { causes, positions, noteReady } = host;
+  const { causes, producers, positions, noteReady } = host;
   // A client cannot be sent to the broker's thread.
   const inspector: GroupInspector = {
     causes,
+    producers,
     positions,
     noteReady,
     why: (group) => host.why(group),

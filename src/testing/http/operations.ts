@@ -149,6 +149,10 @@ const DATA_OPERATIONS = {
       count: WHOLE_NUMBER,
       partition: WHOLE_NUMBER,
       schema: USES_SCHEMA,
+      rawValues: described(
+        FLAG,
+        'Use schemas only for keys, because the caller decodes the values',
+      ),
       view: described({ type: 'string', enum: ['natural', 'branches'] }, VIEW),
       ...timeout(),
     },

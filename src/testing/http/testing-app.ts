@@ -63,9 +63,7 @@ function addRoutes(
     checkQuery(request);
   });
   acceptJsonBodies(app);
-  const insight = localGroupInspector(target.running, faults.positions, async (query) =>
-    faults.causes.waitLines(query),
-  );
+  const insight = localGroupInspector(target.running, faults);
   app.get(OPEN_API_PATH, () => openApi());
   addReportRoutes(app, target);
   addPositionRoutes(app, insight);

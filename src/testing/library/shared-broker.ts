@@ -53,6 +53,8 @@ export type SharedAddress = {
   readonly users?: StartBrokerOptions['users'];
   /** The CA, with the `tls` option. */
   readonly tls?: BrokerTls | null;
+  /** The initial records without a schema id in those topics, by topic, as digests with their counts. */
+  readonly ownRecords?: Readonly<Record<string, readonly [string, number][]>>;
   /** How the helpers encode and decode the shared topics that have a schema. */
   readonly schemas?: Readonly<
     Record<string, { readonly key: SchemaUse; readonly value: SchemaUse }>
@@ -130,6 +132,8 @@ export async function startSharedBroker(
     name,
     { key: useOf(key), value: useOf(value) },
   ]);
+  const { own, withSchema } = context.state;
+  const ownRecords = [...withSchema.keys()].map((name) => [name, [...(own.get(name) ?? [])]]);
   let caFile: string | undefined;
   try {
     caFile = tls?.caFile;
@@ -142,6 +146,7 @@ export async function startSharedBroker(
     users: options.users,
     tls: tls && { ca: tls.ca, caFile: caFile! },
     schemas: Object.fromEntries(schemas),
+    ownRecords: Object.fromEntries(ownRecords),
   };
   return { ...broker, address };
 }
@@ -256,6 +261,8 @@ function clientsAt(address: SharedAddress): {
   };
   for (const [topic, settings] of Object.entries(address.schemas ?? {}))
     context.state.withSchema.set(topic, settings);
+  for (const [topic, counts] of Object.entries(address.ownRecords ?? {}))
+    context.state.own.set(topic, new Map(counts));
   const connect =
     connectUrl === null ? null : { url: connectUrl, login: login ?? null, ca: tls?.ca };
   return { context, api, connect };

@@ -11,7 +11,6 @@ import { localGroupInspector } from '../groups/group-inspector.ts';
 import { topicAccess } from '../topics/topic-access.ts';
 import { type TopicContext, TopicState } from '../topics/topic-helpers.ts';
 import type { TopicAccess, TopicValues } from '../topics/topic-types.ts';
-import type { FindCauses } from '../wait.ts';
 
 /** The options that the test library adds to those of `startBroker` and `startCluster`. */
 export const TEST_OPTION_TYPES = { topics: 'any', from: 'any', timeoutMs: 'number' } as const;
@@ -53,13 +52,9 @@ export function testHelpers<Values extends TopicValues>(
     target.serving();
     return target.running();
   };
-  const causes: FindCauses = async (query) => faults.causes.waitLines(query);
+  const insight = localGroupInspector(running, faults);
   return {
-    ...topicAccess<Values>(
-      context,
-      timeoutMs,
-      localGroupInspector(running, faults.positions, causes),
-    ),
+    ...topicAccess<Values>(context, timeoutMs, insight),
     ...faults.audit.access(clock),
     faults: faults.whileServing(target.serving),
     requests: (filter) => faults.requests(filter),
@@ -67,7 +62,7 @@ export function testHelpers<Values extends TopicValues>(
       const lines = faults.causes.reportLines({ newCausesOnly: options?.newCausesOnly });
       return reportOf(faults.sent.listReported(), target.running(), lines);
     },
-    connector: (name) => testConnector(connect, name, timeoutMs, causes),
+    connector: (name) => testConnector(connect, name, timeoutMs, insight.causes),
     time,
     snapshot,
     restore,

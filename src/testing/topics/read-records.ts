@@ -1,5 +1,6 @@
 /** Reads a topic from its beginning, with `read_committed` isolation. */
 import { inspect } from 'node:util';
+import { findLikelyTypo } from '../../base/text/likely-typo.ts';
 import { nearestWord } from '../../base/text/nearest-word.ts';
 import type { Client } from '../../client/client.ts';
 import type { Consumer } from '../../client/consumer/consumer.ts';
@@ -22,7 +23,7 @@ const SHOWN_RECORDS_MAX = 10;
 
 export type ReadResult = {
   readonly records: ReadRecord[];
-  /** Set if the topic does not exist. It counts as empty, so a misspelled name could let a test pass. */
+  /** Set if the topic does not exist. It counts as empty, because tests assert that of dead-letter topics. */
   readonly warning?: string;
 };
 
@@ -43,17 +44,21 @@ export async function readRecords(
   const place = partition === undefined ? topic : `${topic}-${partition}`;
   const look = async (deadline: Deadline): Promise<PollResult<ReadResult>> => {
     await reader.readToEnd(deadline, count);
-    const records = inOrder(reader.recordsByPartition);
-    const isEnough = records.length >= (count ?? 0);
+    const isEnough = reader.recordCount >= (count ?? 0);
     if (!reader.exists) {
       if (!isEnough) return { instead: 'there is no such topic' };
       const names = (await client.fetchMetadata(null)).topics.map(({ name }) => name ?? '');
       if (names.includes(topic)) return { instead: 'the topic has just been created' };
+      const meant = findLikelyTypo(topic, names);
+      if (meant !== null) throw new Error(`topic ${topic} does not exist: did you mean ${meant}?`);
       return { found: { records: [], warning: missingTopicWarning(topic, names) } };
     }
-    if (isEnough) return { found: { records: await decode(records.slice(0, count)) } };
-    const first = await decode(records.slice(0, SHOWN_RECORDS_MAX));
-    const existing = describe(await decodeRecords(first, options.decode), records.length);
+    const partitions = [...reader.recordsByPartition.values()];
+    if (isEnough) return { found: { records: await decode(inOrder(partitions).slice(0, count)) } };
+    // The first records of all are among the first of each partition.
+    const heads = partitions.map((it) => it.slice(0, SHOWN_RECORDS_MAX));
+    const first = await decode(inOrder(heads).slice(0, SHOWN_RECORDS_MAX));
+    const existing = describe(await decodeRecords(first, options.decode), reader.recordCount);
     return { instead: existing + deletionHint(topic, reader.startByPartition) };
   };
   const wanted = count === undefined ? 'the records' : countOf(count);
@@ -230,8 +235,8 @@ function lower(ends: Map<number, number>, present: ReadonlyMap<number, number>):
 }
 
 /** Merges the partitions by timestamp, keeping the order within each partition. */
-function inOrder(recordsByPartition: ReadonlyMap<number, FetchedRecord[]>): FetchedRecord[] {
-  const timed = [...recordsByPartition.values()].flatMap((records) => {
+function inOrder(partitions: readonly FetchedRecord[][]): FetchedRecord[] {
+  const timed = partitions.flatMap((records) => {
     let timeMs = -Infinity;
     return records.map((record) => {
       timeMs = Math.max(timeMs, record.timestamp);

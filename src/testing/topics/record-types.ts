@@ -65,8 +65,8 @@ export type ReadOptions<Value = unknown> = WaitOptions & {
   /** Reads only this partition. Default: all partitions, merged by timestamp. */
   readonly partition?: number;
   /**
-   * Decodes each key and value that has a schema id, with the built-in registry. Default: true if the topic was created
-   * with a schema.
+   * Decodes keys and values with the built-in registry. The read fails at a record that a client wrote without a schema id,
+   * unless `decode` is set. Default: true if the topic was created with a schema.
    */
   readonly schema?: boolean;
   /** Overrides the `view` of the topic's schemas. With `'natural'`, a nullable Avro field is read as a plain value. */

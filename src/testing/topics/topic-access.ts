@@ -39,7 +39,7 @@ export function topicAccess<Values extends TopicValues>(
       checkName('topic', topic);
       checkOptions('records', options, READ_OPTION_TYPES);
       const { timeoutMs = defaultTimeoutMs, decode } = options;
-      const reading = read(context, topic, { ...options, timeoutMs });
+      const reading = read(context, topic, { ...options, timeoutMs }, insight.producers);
       const { records, warning } = await withCauses(reading, insight.causes, { topic });
       if (warning !== undefined) process.emitWarning(warning, 'OdradekWarning');
       return decodeRecords(records, decode);

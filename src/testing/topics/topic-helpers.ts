@@ -2,22 +2,36 @@
 
 import type { Client } from '../../client/client.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
-import { framedPart } from '../../schema/core/schema-id.ts';
+import { framedPart, type RecordPart } from '../../schema/core/schema-id.ts';
 import { checkOptions, type OptionTypes } from '../../start/option-validation.ts';
+import type { Deadline } from '../deadline.ts';
 import { SEED_TIMEOUT_MS, withinTimeout } from '../wait.ts';
+import {
+  checkSchemaIds,
+  type FindProducers,
+  type OwnRecords,
+  PlainRecordError,
+} from './plain-records.ts';
 import { type ReadResult, readRecords } from './read-records.ts';
 import type { NewRecord, ReadOptions } from './record-types.ts';
 import { checkRecord, type ReadRecord } from './records.ts';
 import type { RegistryAddress, RegistryRecords, SchemaSettings } from './registry-records.ts';
 import { retainSeed } from './seed-retention.ts';
 import type { TestSchema, TestTopic } from './topic-types.ts';
-import { createTopics, produceInto, produceRecords, type RoundRobinState } from './topics.ts';
+import {
+  createTopics,
+  produceInto,
+  produceRecords,
+  type RoundRobinState,
+  type WriteOptions,
+} from './topics.ts';
 
 /** What the helpers remember between calls. */
 export class TopicState {
   readonly turns: RoundRobinState = new Map();
   /** The topics that were created with a schema. Their records are encoded and decoded by default. */
   readonly withSchema: Map<string, SchemaSettings> = new Map();
+  readonly own: OwnRecords = new Map();
 }
 
 export type TopicContext = {
@@ -74,7 +88,7 @@ export async function seed(
       else state.withSchema.set(name, settings);
       const records = recordsByTopic.get(name)!;
       if (records.length === 0) continue;
-      const writing = { turns: state.turns, wallMs: context.wallMs(), deadline };
+      const writing = writeOptions(context, deadline);
       const warning = await retainSeed(client, { name, records, isCreated: true }, writing.wallMs);
       if (warning !== null) process.emitWarning(warning, 'OdradekWarning');
       await produceInto(client, created, records, writing, { isIdempotent });
@@ -95,39 +109,66 @@ export function produce(
     const settings = state.withSchema.get(topic);
     const registry = (schema ?? settings !== undefined) ? await openRegistry(context) : null;
     const encoded = await registry?.encode(topic, records, settings ?? {}, schema === true);
-    const writing = { turns: state.turns, wallMs: context.wallMs(), deadline };
-    await produceRecords(client, topic, encoded ?? records, writing);
+    await produceRecords(client, topic, encoded ?? records, writeOptions(context, deadline));
   });
 }
+
+function writeOptions({ state, registry, wallMs }: TopicContext, deadline: Deadline): WriteOptions {
+  const own = registry === null ? undefined : state.own;
+  return { turns: state.turns, wallMs: wallMs(), deadline, own };
+}
+
+export type ReadRequest = ReadOptions & {
+  readonly timeoutMs: number;
+  /** Whether the caller decodes the values itself. Default: true if `decode` is set. */
+  readonly rawValues?: boolean;
+};
 
 /** Reads a topic. Throws a `RangeError` if the keys and values exceed `bytesMax`. */
 export async function read(
   context: TopicContext,
   topic: string,
-  options: ReadOptions & { readonly timeoutMs: number },
+  options: ReadRequest,
+  findProducers: FindProducers,
   bytesMax: number = Infinity,
 ): Promise<ReadResult> {
+  const { view, rawValues = options.decode !== undefined } = options;
   const settings = context.state.withSchema.get(topic);
-  const usesSchema = options.schema ?? (settings ?? options.view) !== undefined;
+  const usesSchema = options.schema ?? (settings ?? view) !== undefined;
   const registry = usesSchema ? await openRegistry(context) : null;
   const decode = async (records: readonly FetchedRecord[]): Promise<ReadRecord[]> => {
+    if (usesSchema && !rawValues)
+      checkSchemaIds(records, context.state.own.get(topic), (it) => partsWithSchema(it, settings));
     const decoded: ReadRecord[] = [];
     for (const stored of records) {
       const key = registry && framedPart(stored, 'key');
-      // A `decode` function takes precedence over the value's schema.
-      const value = options.decode === undefined ? registry && framedPart(stored, 'value') : null;
+      const value = rawValues ? null : registry && framedPart(stored, 'value');
       decoded.push({
         stored,
-        key:
-          key && (await registry!.decode(stored, 'key', key, options.view ?? settings?.key?.view)),
+        key: key && (await registry!.decode(stored, 'key', key, view ?? settings?.key?.view)),
         value:
-          value &&
-          (await registry!.decode(stored, 'value', value, options.view ?? settings?.value?.view)),
+          value && (await registry!.decode(stored, 'value', value, view ?? settings?.value?.view)),
       });
     }
     return decoded;
   };
-  return readRecords(context.client, topic, options, decode, bytesMax);
+  try {
+    return await readRecords(context.client, topic, options, decode, bytesMax);
+  } catch (error) {
+    if (!(error instanceof PlainRecordError)) throw error;
+    const { record, part } = error;
+    const producers = await findProducers(topic, record.partition).catch(() => []);
+    throw new PlainRecordError(record, part, producers);
+  }
+}
+
+/** If the test has not declared the topic's schemas, it expects one for the value, unless the key has one. */
+function partsWithSchema(
+  record: FetchedRecord,
+  settings: SchemaSettings | undefined,
+): RecordPart[] {
+  if (settings === undefined) return framedPart(record, 'key') === null ? ['value'] : [];
+  return (['value', 'key'] as const).filter((part) => settings[part] !== undefined);
 }
 
 /** Registers a topic's schemas, and returns its initial records, encoded and validated. */

@@ -83,6 +83,7 @@ export type TopicAccess<Values extends TopicValues = TopicValues> = {
    * keeps its order. With `count`, it waits for that many records. A topic that does not exist counts as empty,
    * and causes a process warning.
    *
+   * @throws {Error} If the missing topic's name is a likely typo, or a record lacks the id of the topic's schema.
    * @throws {WaitError} If fewer than `count` records exist at the timeout. The message shows the first ones.
    * @throws {RangeError} If `partition` does not exist.
    * @example

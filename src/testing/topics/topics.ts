@@ -13,6 +13,7 @@ import type { Deadline } from '../deadline.ts';
 import { findTopic, inOrder, isReady } from '../find-topic.ts';
 import { tolerateOutages } from '../tolerate-outages.ts';
 import { NotReadyError, type PollResult, poll } from '../wait.ts';
+import { noteOwnRecords, type OwnRecords } from './plain-records.ts';
 import type { NewRecord } from './record-types.ts';
 import { bytesOf, checkIsRecord, encodeRecord } from './records.ts';
 
@@ -74,6 +75,8 @@ export type WriteOptions = {
   /** The default timestamp of the records. */
   readonly wallMs: number;
   readonly deadline: Deadline;
+  /** Where to note the records, if a read could expect a schema for them. */
+  readonly own?: OwnRecords | undefined;
 };
 
 /**
@@ -129,7 +132,7 @@ export async function produceInto(
   client: Client,
   topic: MetadataResponseTopic,
   records: readonly NewRecord[],
-  { turns, wallMs, deadline }: WriteOptions,
+  { turns, wallMs, deadline, own }: WriteOptions,
   producerOptions: Partial<Pick<ProducerOptions, 'timeoutMs' | 'isIdempotent'>>,
 ): Promise<void> {
   // Encode all records first, so that nothing is sent if one of them is invalid.
@@ -139,6 +142,7 @@ export async function produceInto(
   });
   // The caller has been told of a timeout, and does not expect the records to appear later.
   if (deadline.isAbandoned) return;
+  if (own !== undefined) noteOwnRecords(own, topic.name!, encoded);
   const retryMs = deadline.remainingMs;
   const producer = new Producer(client, { ...producerOptions, retryMs, lingerMs: Infinity });
   producer.setTopic(topic);

@@ -232,7 +232,8 @@ class Kafka:
     ) -> list[StoredRecord]:
         """Reads a topic from the beginning, as a ``read_committed`` consumer does.
 
-        A topic that does not exist counts as empty, and causes an `OdradekWarning`.
+        A topic that does not exist counts as empty, and causes an `OdradekWarning`. A likely typo raises
+        `OdradekError`, as does a record that a client wrote without the id of the topic's schema.
 
         :param count: Waits for this many records and returns them. The default returns the records that exist now.
         :param schema: Whether to decode with the schema registry. The default is true for a `Topic` that has a schema.

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -244,6 +245,46 @@ type logRecorder struct {
 
 func (r *logRecorder) Log(args ...any) { r.lines = append(r.lines, fmt.Sprint(args...)) }
 
+// fatalRecorder keeps the message of a fatal failure, and ends the goroutine as the testing package does.
+type fatalRecorder struct {
+	*testing.T
+	message string
+}
+
+func (r *fatalRecorder) Fatal(args ...any) {
+	r.message = fmt.Sprint(args...)
+	runtime.Goexit()
+}
+
+func (r *fatalRecorder) Fatalf(format string, args ...any) { r.Fatal(fmt.Sprintf(format, args...)) }
+
+func TestAMisspelledTopicAndAForgottenSerializerFail(t *testing.T) {
+	kafka := odradektest.Start(t, patient, odradektest.WithSchemaRegistry())
+	kafka.CreateTopic(odradektest.Topic{Name: "orders", ValueSchema: &odradektest.Schema{Text: `"long"`}})
+	send(t, connect(t, kafka), "a")
+	for topic, want := range map[string]string{"ordres": "did you mean orders?", "orders": "has no schema id: client kgo"} {
+		recorder, done := &fatalRecorder{T: t}, make(chan struct{})
+		go func() {
+			defer close(done)
+			kafka.For(recorder).Records(topic)
+		}()
+		<-done
+		equal(t, strings.Contains(recorder.message, want), true)
+	}
+	equal(t, len(kafka.UsingSchemas(false).Records("orders")), 1)
+}
+
+func TestAdvanceWaitsForRetentionAndDoesNotAgeLaterRecords(t *testing.T) {
+	kafka := odradektest.Start(t, patient, odradektest.WithTopics(odradektest.Topic{Name: "orders"}))
+	kafka.Clock().Advance(8 * 24 * time.Hour)
+	send(t, connect(t, kafka), "a")
+	kafka.Clock().Advance(6 * time.Minute)
+	equal(t, len(kafka.Records("orders")), 1)
+	kafka.AddFault(odradektest.Fault{Disk: "slow", Delay: 20 * time.Millisecond})
+	kafka.Clock().Advance(8 * 24 * time.Hour)
+	equal(t, len(kafka.Records("orders")), 0)
+}
+
 func TestNewServerLogsAMisspelledConfig(t *testing.T) {
 	var printed strings.Builder
 	defer log.SetOutput(log.Writer())
@@ -270,10 +311,10 @@ func TestStrictClusterWithPortsLogsMistakes(t *testing.T) {
 	kafka := odradektest.Start(recorder, patient, odradektest.WithStrict(), odradektest.WithPorts(0, 0),
 		odradektest.WithKafkaVersion("3.0"),
 		odradektest.WithConfig("num.partitons", "3"), odradektest.WithTopics(odradektest.Topic{Name: "orders"}))
-	kafka.Records("oders")
+	kafka.Records("orders.DLT")
 	equal(t, recorder.lines, []string{
 		"odradektest: unknown config num.partitons is ignored: did you mean num.partitions?",
-		"odradektest: topic oders does not exist, so it has no records: did you mean orders?",
+		"odradektest: topic orders.DLT does not exist, so it has no records",
 	})
 	equal(t, len(kafka.Addrs), 2)
 	metadata := kmsg.NewPtrMetadataRequest()

@@ -33,6 +33,12 @@ def first_message(kafka, topic):
     return message
 
 
+def send(kafka, topic, value):
+    producer = Producer({"bootstrap.servers": kafka.bootstrap_servers, "client.id": "shop"})
+    producer.produce(topic, value)
+    assert producer.flush(60) == 0
+
+
 def test_numbers_keep_every_digit(shared):
     value = {"id": 2**53 + 1, "price": 10.0, "rate": 0.1, "exact": Decimal("0.12345678901234567890123")}
     shared.produce("numbers", value)
@@ -233,8 +239,31 @@ def test_a_connector_copies_a_file(tmp_path):
 def test_a_misspelled_config_and_a_missing_topic_cause_warnings():
     with pytest.warns(odradek.OdradekWarning, match="num.partitons is ignored: did you mean num.partitions"):
         kafka = odradek.start(config={"num.partitons": 3}, topics=["orders"], timeout=60)
-    with kafka, pytest.warns(odradek.OdradekWarning, match="oders does not exist.*did you mean orders"):
-        assert kafka.records("oders") == []
+    with kafka, pytest.warns(odradek.OdradekWarning, match="orders.DLT does not exist"):
+        assert kafka.records("orders.DLT") == []
+
+
+def test_a_misspelled_topic_and_a_forgotten_serializer_fail(shared):
+    shared.create_topic("invoices", Topic(value_schema=Schema(ORDER)))
+    with pytest.raises(OdradekError, match="did you mean invoices"):
+        shared.records("invocies")
+    shared.produce("invoices", b"own")
+    assert shared.records("invoices")[0].value == "own"
+    send(shared, "invoices", b'{"id":1}')
+    with pytest.raises(OdradekError, match="offset 1 of invoices-0 has no schema id: client shop"):
+        shared.records("invoices")
+    assert shared.records("invoices", schema=False)[1].value == {"id": 1}
+
+
+@pytest.mark.kafka(timeout=60, topics=["orders"])
+def test_advancing_time_waits_for_retention_and_does_not_age_later_records(kafka):
+    kafka.time.advance(timedelta(days=8))
+    send(kafka, "orders", b"new")
+    kafka.time.advance(timedelta(minutes=6))
+    assert len(kafka.records("orders")) == 1
+    kafka.faults.add(disk="slow", delay_ms=20)
+    kafka.time.advance(timedelta(days=8))
+    assert kafka.records("orders") == []
 
 
 def test_topics_are_created_with_only_a_sasl_listener():

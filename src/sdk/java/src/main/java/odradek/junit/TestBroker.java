@@ -139,6 +139,8 @@ public final class TestBroker implements AutoCloseable {
     /**
      * Returns the records that a {@code read_committed} consumer can read now, ordered by timestamp. A topic that does
      * not exist counts as empty, and causes a warning on standard error.
+     *
+     * @throws OdradekException for a likely typo, or a record that a client wrote without the id of the topic's schema
      */
     public List<StoredRecord> records(String topic) {
         return read(recordsPath(topic));

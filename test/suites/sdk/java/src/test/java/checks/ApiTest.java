@@ -95,6 +95,31 @@ class ApiTest {
     }
 
     @Test
+    void aMisspelledTopicAndAForgottenSerializerFail() throws Exception {
+        kafka.createTopic(Topic.named("invoices").valueSchema(Schema.avro("\"long\"")));
+        assertThatThrownBy(() -> kafka.records("invocies")).hasMessageContaining("did you mean invoices?");
+        kafka.withSchemas(false).produce("invoices", "own");
+        assertThat(kafka.records("invoices").get(0).value()).isEqualTo("own");
+        send(kafka, "invoices");
+        assertThatThrownBy(() -> kafka.records("invoices"))
+            .hasMessageContaining("offset 1 of invoices-0 has no schema id: client shop");
+        assertThat(kafka.withSchemas(false).records("invoices")).hasSize(2);
+    }
+
+    @Test
+    void advancingTimeWaitsForRetentionAndDoesNotAgeLaterRecords() throws Exception {
+        try (TestBroker own = TestBroker.options().topic(Topic.named("orders")).timeout(MINUTE).start()) {
+            own.time().advance(Duration.ofDays(8));
+            send(own, "orders");
+            own.time().advance(Duration.ofMinutes(6));
+            assertThat(own.records("orders")).hasSize(1);
+            own.faults().add(Fault.slowDisk(Duration.ofMillis(20)));
+            own.time().advance(Duration.ofDays(8));
+            assertThat(own.records("orders")).isEmpty();
+        }
+    }
+
+    @Test
     void aGroupWhoseNameNeedsEscapingIsAwaitedAndReset() {
         kafka.produce("jobs", "one");
         Group group = kafka.group("a/b c?é");
@@ -206,6 +231,13 @@ class ApiTest {
             cluster.broker(1).restart();
             cluster.moveLeader("t", 0, 1);
             assertThat(cluster.records("t", 1).get(0).value()).isEqualTo("one");
+        }
+    }
+
+    private static void send(TestBroker broker, String topic) throws Exception {
+        Map<String, Object> config = Map.of("bootstrap.servers", broker.bootstrapServers(), "client.id", "shop");
+        try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
+            producer.send(new ProducerRecord<>(topic, "{\"id\":1}")).get();
         }
     }
 

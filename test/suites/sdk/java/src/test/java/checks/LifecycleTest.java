@@ -44,13 +44,13 @@ class LifecycleTest {
         var printed = new ByteArrayOutputStream();
         System.setErr(new PrintStream(printed, true));
         try (TestBroker kafka = TestBroker.options().config("num.partitons", 3).topic(Topic.named("orders")).start()) {
-            assertThat(kafka.records("oders")).isEmpty();
+            assertThat(kafka.records("orders.DLT")).isEmpty();
         } finally {
             System.setErr(original);
         }
         assertThat(printed.toString()).contains(
             "odradek: unknown config num.partitons is ignored: did you mean num.partitions?",
-            "odradek: topic oders does not exist, so it has no records: did you mean orders?");
+            "odradek: topic orders.DLT does not exist, so it has no records");
     }
 
     @Test
