@@ -49,11 +49,12 @@ export class TransactionLabeller {
 
   private async labelUnstable(key: string, batches: readonly FetchedBatch[]): Promise<void> {
     const { topic, partition, firstOffset: start } = batches[0]!;
-    if (this.markers.get(key)?.reaches(start) !== true) {
+    if (this.markers.get(key)?.isAhead(start) ?? true) {
       const range = { topic, partition, start, end: Infinity };
       this.markers.set(key, new TransactionMarkers(this.client, range));
     }
     const markers = this.markers.get(key)!;
+    await markers.extendBack(start);
     await markers.read(batches);
     for (const batch of batches) batch.transaction = markers.labelOf(batch);
   }

@@ -17,7 +17,7 @@ type Marker = { readonly offset: number; readonly label: TransactionLabel | unde
 /** The markers of one partition in a range of offsets, which is read as far as necessary, and only once. */
 export class TransactionMarkers {
   private readonly client: Client;
-  private readonly range: Range;
+  private range: Range;
   private readonly byProducer: Map<number, Marker[]> = new Map();
   private nextOffset: number;
 
@@ -27,9 +27,23 @@ export class TransactionMarkers {
     this.nextOffset = range.start;
   }
 
-  /** Returns whether the offset lies in the part of the range that has been read, or directly after it. */
-  reaches(offset: number): boolean {
-    return offset >= this.range.start && offset <= this.nextOffset;
+  /** Whether the offset lies behind a part of the range that has not been read. */
+  isAhead(offset: number): boolean {
+    return offset > this.nextOffset;
+  }
+
+  /** Moves the start of the range back to `start`, unless it is there already, and reads the new part. */
+  async extendBack(start: number): Promise<void> {
+    if (start >= this.range.start) return;
+    const added = new TransactionMarkers(this.client, {
+      ...this.range,
+      start,
+      end: this.range.start,
+    });
+    await added.read();
+    for (const [producerId, markers] of added.byProducer)
+      this.byProducer.set(producerId, markers.concat(this.byProducer.get(producerId) ?? []));
+    this.range = { ...this.range, start };
   }
 
   /** Reads on until each of the batches has a marker. Without batches, it reads the whole range. */

@@ -28,6 +28,7 @@ export async function* readRanges<Range extends PartitionRange>(
   topic: MetadataResponseTopic,
   ranges: readonly Range[],
   signal?: AbortSignal,
+  labeller: TransactionLabeller = new TransactionLabeller(client),
 ): AsyncGenerator<{ readonly range: Range; readonly records: readonly FetchedRecord[] }> {
   const isLong = ranges.some(({ from, until }) => until - from >= LONG_RANGE_OFFSETS);
   const options: ConsumerOptions = {
@@ -35,7 +36,6 @@ export async function* readRanges<Range extends PartitionRange>(
     offsetReset: 'earliest',
   };
   const consumer = newTopicReader(client, topic, options);
-  const labeller = new TransactionLabeller(client);
   const rangeByPartition = new Map(ranges.map((it) => [it.partition, it]));
   consumer.assign(
     ranges

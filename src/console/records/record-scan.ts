@@ -6,6 +6,7 @@
  * does not depend on the size of the topic or on its number of matches.
  */
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
+import { TransactionLabeller } from '../../client/consumer/transaction-labels.ts';
 import type { RecordView, ScanProgress } from '../api-types.ts';
 import { DecodedRecord } from './decoded-record.ts';
 import { recordView } from './display-bytes.ts';
@@ -47,6 +48,7 @@ const STEP_MATCHES_MAX = 1000;
 
 export class RecordScan {
   private readonly selection: Selection;
+  private readonly labeller: TransactionLabeller;
   private readonly isForward: boolean;
   private readonly sources: readonly PartitionScan[];
   /** The number of records that the page still has room for. */
@@ -57,6 +59,7 @@ export class RecordScan {
   constructor(selection: Selection, { isForward, limit, search, filter }: RecordQuery) {
     const { begin, bounds } = selection;
     this.selection = selection;
+    this.labeller = new TransactionLabeller(selection.client);
     this.isForward = isForward;
     this.room = limit;
     const spanMin = search === '' && filter.trim() === '' ? SPAN_MIN : SEARCH_SPAN_MIN;
@@ -76,7 +79,13 @@ export class RecordScan {
   async step(signal?: AbortSignal): Promise<void> {
     const { client, topic, schemas } = this.selection;
     const windows = this.nextWindows();
-    for await (const { range, records } of readRanges(client, topic, windows, signal)) {
+    for await (const { range, records } of readRanges(
+      client,
+      topic,
+      windows,
+      signal,
+      this.labeller,
+    )) {
       await schemas.load(records);
       this.examine(range, records);
     }

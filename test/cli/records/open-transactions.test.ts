@@ -1,7 +1,9 @@
 /** Exports and `sql` know the outcome of each finished transaction, also behind an open one. */
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { Admin } from '../../../src/client/admin/admin.ts';
 import { Client } from '../../../src/client/client.ts';
+import { scanBatches } from '../../../src/client/consumer/scan-batches.ts';
+import { TransactionLabeller } from '../../../src/client/consumer/transaction-labels.ts';
 import { Producer } from '../../../src/client/producer/producer.ts';
 import { type Broker, startBroker } from '../../../src/index.ts';
 import { exportOf } from '../../console/api-client.ts';
@@ -65,6 +67,22 @@ function labelsIn(lines: string): string {
 it.each(['small', 'large'])('exports label the %s records behind an open one', async (topic) => {
   expect(labelsIn((await run(['consume', topic, '-x', '--json'])).out)).toBe(LABELS);
   expect(labelsIn(await exportOf(broker, { topic, format: 'json' }))).toBe(LABELS);
+});
+
+it('a reader that moves backwards fetches the markers behind an open transaction once', async () => {
+  await write('backwards', 'a:1 a:2 b:3 a:4 a:5 b:abort b:6 a:7 b:commit a:8', ' '.repeat(600_000));
+  const batches = [];
+  const range = { topic: 'backwards', partition: 0, start: 0, end: Infinity };
+  for await (const batch of scanBatches(client, [range], false))
+    if (!batch.isMarker) batches.push(batch);
+  const labeller = new TransactionLabeller(client);
+  const fetches = vi.spyOn(client, 'fetchFrom');
+  onTestFinished(() => fetches.mockRestore());
+  for (const batch of batches.toReversed()) await labeller.label([batch]);
+  const labels = batches.map((it) => it.transaction?.[0] ?? 'c');
+  expect(labels.join('')).toBe('uuauucuu');
+  // Each batch needs a read_committed fetch, one for the markers beside it, and one for new markers at the end.
+  expect(fetches.mock.calls.length).toBeLessThanOrEqual(3 * batches.length);
 });
 
 it('an import fails at an undecided record, and takes it without its label', async () => {
