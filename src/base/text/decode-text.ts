@@ -86,9 +86,15 @@ export function textChecker(charset: string): ChunkDecoder {
 }
 
 /** Returns a decoder for single lines, which keeps a leading mark. Invalid bytes throw a `TypeError`, or become U+FFFD. */
-export function lineDecoder(charset: string, fatal: boolean): (line: Uint8Array) => string {
+export function lineDecoder(charset: string, fatal: boolean): (line: Buffer) => string {
   const decoder = new TextDecoder(charset, { fatal, ignoreBOM: true });
-  if (charset === 'utf-8') return (line) => decoder.decode(line);
+  if (charset === 'utf-8') {
+    return (line) => {
+      // `toString` is faster, but its U+FFFD may stand for invalid bytes.
+      const text = line.toString();
+      return text.includes('\ufffd') ? decoder.decode(line) : text;
+    };
+  }
   // Without `stream`, some Node releases decode Windows-1252 as Latin-1.
   return (line) => decoder.decode(line, { stream: true }) + decoder.decode();
 }
