@@ -179,8 +179,15 @@ const SENSITIVE_RESPONSE_APIS: ReadonlySet<number> = new Set([
   ApiKey.FetchSnapshot,
 ]);
 
-/** Returns whether a response contains secrets. Fetches of the metadata log count, as it holds SCRAM credentials. */
-export function isSensitiveResponse({ apiKey, inner, isController }: ReplySlot): boolean {
-  if (isController && apiKey === ApiKey.Fetch) return true;
+/**
+ * Returns whether a response contains secrets. Fetches of the metadata log count, as it holds SCRAM credentials.
+ * `hidesRecords` decides for the other responses with records.
+ */
+export function isSensitiveResponse(
+  { apiKey, inner, isController }: ReplySlot,
+  hidesRecords?: () => boolean,
+): boolean {
+  if (apiKey === ApiKey.Fetch || apiKey === ApiKey.ShareFetch)
+    return isController || hidesRecords?.() === true;
   return SENSITIVE_RESPONSE_APIS.has(inner === null ? apiKey : inner.apiKey);
 }

@@ -386,13 +386,13 @@ export class Connections {
 
   private sendRepliesOf(connection: Connection, nowMs: number): void {
     const outgoing: Chunk[] = [];
-    const { hidesSecrets = false } = this.transport;
+    const { hidesSecrets = false, hidesRecords } = this.transport;
     let hasSecrets = false;
     for (;;) {
       const slot = connection.slots.peek();
       if (slot === undefined || slot.chunks === null) break;
       connection.slots.shift();
-      if (hidesSecrets && isSensitiveResponse(slot)) hasSecrets = true;
+      if (hidesSecrets && isSensitiveResponse(slot, hidesRecords)) hasSecrets = true;
       for (let i = 0; i < slot.chunks.length; i++) {
         const chunk = slot.chunks[i]!;
         connection.repliesSizeBytes -= chunk.length;

@@ -32,6 +32,8 @@ export interface TransportMemory {
 export interface Transport {
   /** If true, callers of `send` must flag data that contains secrets, so that a recording can omit it. */
   readonly hidesSecrets?: boolean;
+  /** With `hidesSecrets`, returns whether the records of topics count as secrets. */
+  readonly hidesRecords?: () => boolean;
   /** Absent if the transport needs every response in memory, as a recording does. */
   readonly sendfile?: Sendfile | undefined;
   /** Absent if the transport does not limit its memory. */

@@ -9,6 +9,7 @@ import type { HandoverClient } from '../connection-handover.ts';
 import { redactResponse } from '../peers/redact-responses.ts';
 import type { PasswordRedactor } from '../security/authentication/password-redactor.ts';
 import { redactRequest } from '../security/authentication/redact-requests.ts';
+import type { ConnectRedactor } from './connect-redactor.ts';
 import type { RecordingTape } from './recording-tape.ts';
 import { Action, Entry } from './tape.ts';
 
@@ -18,6 +19,7 @@ const LENT_BYTES_MIN = 32 * 1024;
 export class RecordedBroker extends Broker {
   private readonly tape: RecordingTape;
   private readonly passwords: PasswordRedactor;
+  private readonly connect: ConnectRedactor;
 
   /**
    * Creates the broker. Call this inside `tape.enter`, with `options` from `tapedOptions`, so that the I/O that the
@@ -26,6 +28,7 @@ export class RecordedBroker extends Broker {
   constructor(
     tape: RecordingTape,
     passwords: PasswordRedactor,
+    connect: ConnectRedactor,
     options: BrokerOptions,
     nowMs: number,
     wallMs: number,
@@ -33,6 +36,7 @@ export class RecordedBroker extends Broker {
     super(options, nowMs, wallMs);
     this.tape = tape;
     this.passwords = passwords;
+    this.connect = connect;
   }
 
   override tick(nowMs: number, wallMs: number): number {
@@ -54,16 +58,17 @@ export class RecordedBroker extends Broker {
   }
 
   override onFrame(connectionId: number, frame: Buffer): void {
+    const redacted = this.withoutSecrets(connectionId, frame);
     const { writer } = this.tape;
     writer.byte(Entry.frame);
     writer.number(connectionId);
     // Only a large Produce request on an inbound connection (positive id) is recorded without a copy. Frames on
     // outbound connections are responses from other nodes. They may contain passwords, and their bytes could be
     // mistaken for a Produce request, so they are always copied and redacted.
-    const mayBeLent = connectionId > 0 && frame.length >= LENT_BYTES_MIN;
+    const mayBeLent = redacted === frame && connectionId > 0 && frame.length >= LENT_BYTES_MIN;
     const headers = mayBeLent ? findBatchHeaders(frame) : null;
     if (headers !== null) this.tape.lendFrame(frame, headers);
-    else this.tape.copyFrame(this.withoutSecrets(connectionId, frame));
+    else this.tape.copyFrame(redacted);
     this.tape.enter(() => super.onFrame(connectionId, frame));
   }
 
@@ -72,13 +77,18 @@ export class RecordedBroker extends Broker {
       const awaited = this.peers.nextExpectedResponse(connectionId);
       // The broker does not read an unexpected response, so record zeros.
       if (awaited === null) return Buffer.alloc(frame.length);
-      return redactResponse(frame, awaited, this.passwords, this.config);
+      const redacted = redactResponse(frame, awaited, this.passwords, this.config);
+      return this.connect.redactResponse(redacted, awaited, this);
     }
     const { session = null } = this.connections.find(connectionId) ?? {};
-    if (session?.takesRawToken !== true) return redactRequest(frame, this.passwords, this);
+    if (session?.takesRawToken !== true) return this.redactedRequest(frame);
     const token = Buffer.from(frame);
     this.passwords.redactSaslMessage(token);
     return token;
+  }
+
+  private redactedRequest(frame: Buffer): Buffer {
+    return this.connect.redactRequest(redactRequest(frame, this.passwords, this), this);
   }
 
   override onClosed(connectionId: number, problem: string | null = null): void {
@@ -140,11 +150,11 @@ export class RecordedBroker extends Broker {
   }
 
   override takeClients(clients: readonly HandoverClient[]): void {
-    this.tape.writer.byte(Entry.takeClients);
     const noted = clients.map((client) => ({
       ...client,
-      frames: client.frames.map((frame) => redactRequest(frame, this.passwords, this)),
+      frames: client.frames.map((frame) => this.redactedRequest(frame)),
     }));
+    this.tape.writer.byte(Entry.takeClients);
     this.tape.writer.value(noted);
     this.tape.enter(() => super.takeClients(clients));
   }

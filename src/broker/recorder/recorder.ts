@@ -9,6 +9,7 @@ import { isSharingViolation } from '../../platform/files/sharing-violation.ts';
 import type { EndPoint } from '../core/metadata/image.ts';
 import { systemSecrets } from '../runtime/secrets.ts';
 import { PasswordRedactor } from '../security/authentication/password-redactor.ts';
+import { ConnectRedactor } from './connect-redactor.ts';
 import { EMPTY_BYTES, EventWriter } from './event-writer.ts';
 import { RecordedBroker } from './recorded-broker.ts';
 import { RecordingFile } from './recording-file.ts';
@@ -61,6 +62,7 @@ export class Recorder {
   /** Size at which the recording file is rotated, not counting startup data. `Infinity` if there is no size limit. */
   private readonly partBytesMax: number;
   private readonly passwords: PasswordRedactor;
+  private readonly connect: ConnectRedactor;
   private readonly lentFrames: ZeroCopyFrames;
   /** The recording file that is being written. Null after `close`, or if a rotation could not open the next file. */
   private part: Part | null;
@@ -76,6 +78,10 @@ export class Recorder {
     this.logger = logger;
     this.partBytesMax = sizeBytesMax / 2;
     this.passwords = new PasswordRedactor(systemSecrets.randomBytes(KEY_BYTES));
+    this.connect = new ConnectRedactor((reason) => {
+      this.part?.writer.flush();
+      this.part?.file.stop(new Error(reason));
+    });
     this.lentFrames = new ZeroCopyFrames();
     this.ending = new Set();
     this.part = null;
@@ -207,8 +213,9 @@ export class Recorder {
     writer.byte(Entry.start);
     writer.value(start);
     const tape = new RecordingTape(writer, this.lentFrames);
-    const taped = tapedOptions(tape, options, new WrittenFiles(), start, this.passwords);
-    return tape.enter(() => new RecordedBroker(tape, this.passwords, taped, nowMs, wallMs));
+    const { passwords, connect } = this;
+    const taped = tapedOptions(tape, options, new WrittenFiles(), start, passwords, connect);
+    return tape.enter(() => new RecordedBroker(tape, passwords, connect, taped, nowMs, wallMs));
   }
 
   /** Ends the recording and resolves when all of it has been written. */

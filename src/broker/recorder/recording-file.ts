@@ -89,6 +89,13 @@ export class RecordingFile {
     closeSync(this.file);
   }
 
+  /** Writes everything appended so far, and then behaves as if a write had failed with `error`. */
+  stop(error: Error): void {
+    if (this.hasFailed) return;
+    this.writeNow();
+    this.fail(error);
+  }
+
   /** Writes everything appended so far, synchronously. */
   writeNow(): void {
     this.closeGap();

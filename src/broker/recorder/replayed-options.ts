@@ -77,7 +77,7 @@ export function replayedOptions(
   };
   // Any redaction key works here: the replay only locates secrets, whose values were redacted when they were recorded.
   const passwords = new PasswordRedactor(Buffer.alloc(1));
-  const taped = tapedOptions(tape, options, new WrittenFiles(written), start, passwords);
+  const taped = tapedOptions(tape, options, new WrittenFiles(written), start, passwords, null);
   const isWatched = watcher.onRequest !== undefined || watcher.onAnswer !== undefined;
   if (!isWatched) return taped;
   return { ...taped, faultPort: new WatchedFaultPort(watcher, taped.faultPort ?? null) };

@@ -92,6 +92,8 @@ export const PortResult = {
   memoryPressure: 63,
   /** Fault injection denies a Fetch its early response. Nothing is recorded if it does not. */
   faultWholeWait: 64,
+  /** The records of a write or a response are not sampled (`connect-redactor.ts`). Nothing is recorded if they are. */
+  recordsHidden: 65,
 } as const;
 
 /** Event codes for the broker's outputs, such as sending bytes or writing a file. A replay compares them. */
@@ -167,6 +169,14 @@ export interface Tape {
 
 export function tapedBoolean(tape: Tape, answer: PortResultCode, ask: () => boolean): boolean {
   return tape.number(answer, () => Number(ask())) === 1;
+}
+
+/** Whether the records that the broker writes or sends now are secret. A replay has no `redactor`. */
+export function hidesRecords(
+  tape: Tape,
+  redactor: { readonly hasRedacted: boolean } | null,
+): boolean {
+  return tape.flag(PortResult.recordsHidden, () => redactor?.hasRedacted === true);
 }
 
 /** Runs a port call that has no result, so only its success or failure is recorded. */

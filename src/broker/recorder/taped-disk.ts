@@ -10,8 +10,9 @@ import {
   hasMetadataRecords,
   redactFileChunk,
 } from '../security/authentication/redact-metadata-records.ts';
+import type { ConnectRedactor } from './connect-redactor.ts';
 import { errorFrom, type PlainError, plainError } from './recording-tape.ts';
-import { Action, PortResult, type Tape, tapedBoolean, tapedVoid } from './tape.ts';
+import { Action, hidesRecords, PortResult, type Tape, tapedBoolean, tapedVoid } from './tape.ts';
 import type { WrittenFile, WrittenFiles } from './written-files.ts';
 
 type PlainCompletion = Omit<DiskCompletion, 'error'> & { readonly error: PlainError | null };
@@ -21,6 +22,10 @@ type OpenFile = {
   readonly own: WrittenFile;
   /** Whether the file's records may contain secrets, which are redacted in the recording. */
   readonly mayHaveSecrets: boolean;
+  /** Whether the file is a segment of a topic, which can hold the secrets of connectors. */
+  readonly isSegment: boolean;
+  /** The result of `ConnectRedactor.readSegment`. Undefined until a read needs it, and after a truncation. */
+  redacted?: Buffer | null | undefined;
 };
 
 /** Returns a redacted copy of the same length, to be recorded in place of `bytes`. */
@@ -46,6 +51,8 @@ export type DiskTraits = {
   readonly spaceLimitBytes?: number | undefined;
 };
 
+/** Also matches the suffixes of compaction and deletion. */
+const SEGMENT = /\/\d+\.log[^/]*$/;
 const NO_COMPLETIONS: readonly DiskCompletion[] = [];
 
 function tapedSpace(tape: Tape, disk: Disk, limitBytes: number | undefined): DiskSpace | undefined {
@@ -73,6 +80,7 @@ export class TapedDisk implements Disk {
   private readonly disk: Disk;
   private readonly own: WrittenFiles;
   private readonly passwords: PasswordRedactor;
+  private readonly connect: ConnectRedactor | null;
   private readonly fileByHandle: Map<FileHandle, OpenFile>;
   private readonly readById: Map<number, ReadInFlight>;
 
@@ -82,6 +90,7 @@ export class TapedDisk implements Disk {
     own: WrittenFiles,
     traits: DiskTraits,
     passwords: PasswordRedactor,
+    connect: ConnectRedactor | null = null,
   ) {
     this.openFilesMax = traits.openFilesMax;
     this.space = tapedSpace(tape, disk, traits.spaceLimitBytes);
@@ -90,6 +99,7 @@ export class TapedDisk implements Disk {
     this.disk = disk;
     this.own = own;
     this.passwords = passwords;
+    this.connect = connect;
     this.fileByHandle = new Map();
     this.readById = new Map();
   }
@@ -102,7 +112,9 @@ export class TapedDisk implements Disk {
     this.tape.output(Action.openFile, path);
     const file = this.tape.number(PortResult.diskOpen, () => this.disk.open(path, create));
     const own = this.own.open(path, () => this.sizeBytes(file));
-    this.fileByHandle.set(file, { path, own, mayHaveSecrets: hasMetadataRecords(path) });
+    const mayHaveSecrets = hasMetadataRecords(path);
+    const isSegment = !mayHaveSecrets && SEGMENT.test(path);
+    this.fileByHandle.set(file, { path, own, mayHaveSecrets, isSegment });
     return file;
   }
 
@@ -155,10 +167,14 @@ export class TapedDisk implements Disk {
     target: Uint8Array,
     read: () => number | null,
   ): number | null {
-    const opened = this.fileByHandle.get(file)!;
-    const { own } = opened;
+    const { own } = this.fileByHandle.get(file)!;
     if (positionBytes < own.startBytes) {
-      return this.tape.read(PortResult.diskRead, target, read, this.hiding(opened, positionBytes));
+      return this.tape.read(
+        PortResult.diskRead,
+        target,
+        read,
+        this.hidingRead(file, positionBytes, target),
+      );
     }
     const sizeBytes = this.tape.number(PortResult.diskReadOwn, () => read() ?? -1);
     if (sizeBytes < 0) return null;
@@ -170,10 +186,9 @@ export class TapedDisk implements Disk {
     tapedVoid(this.tape, PortResult.diskRequest, () =>
       this.disk.requestRead(file, positionBytes, target, readId),
     );
-    const opened = this.fileByHandle.get(file)!;
-    const { own } = opened;
-    const hide = this.hiding(opened, positionBytes);
+    const { own } = this.fileByHandle.get(file)!;
     const isOwn = positionBytes >= own.startBytes;
+    const hide = isOwn ? undefined : this.hidingRead(file, positionBytes, target);
     this.readById.set(readId, { target, positionBytes, hide, own: isOwn ? own : null });
   }
 
@@ -196,7 +211,9 @@ export class TapedDisk implements Disk {
   }
 
   truncate(file: FileHandle, sizeBytes: number): void {
-    const { path, own } = this.fileByHandle.get(file)!;
+    const opened = this.fileByHandle.get(file)!;
+    const { path, own } = opened;
+    opened.redacted = undefined;
     this.tape.output(Action.truncate, `${path} to ${sizeBytes}`);
     tapedVoid(this.tape, PortResult.diskTruncate, () => this.disk.truncate(file, sizeBytes));
     this.own.truncate(own, sizeBytes);
@@ -294,21 +311,34 @@ export class TapedDisk implements Disk {
     else this.own.readInto(own, positionBytes, target.subarray(0, sizeBytes));
   }
 
-  private noteWrite(
-    { path, mayHaveSecrets }: OpenFile,
-    positionBytes: number,
-    buffers: readonly Uint8Array[],
-  ): void {
+  private noteWrite(opened: OpenFile, positionBytes: number, buffers: readonly Uint8Array[]): void {
+    const { path, mayHaveSecrets, isSegment } = opened;
     const what = `${path} at ${positionBytes}`;
-    const hasSecrets =
-      mayHaveSecrets &&
-      redactFileChunk(path, positionBytes, Buffer.concat(buffers), this.passwords!);
+    const hasSecrets = mayHaveSecrets
+      ? redactFileChunk(path, positionBytes, Buffer.concat(buffers), this.passwords)
+      : isSegment && hidesRecords(this.tape, this.connect);
     if (hasSecrets) this.tape.output(Action.writeSecret, what);
     else this.tape.outputWithBytes(Action.write, what, buffers);
   }
 
+  /** A read can begin inside a batch, so a segment of Connect's topics is redacted as a whole. */
+  private hidingRead(
+    file: FileHandle,
+    positionBytes: number,
+    target: Uint8Array,
+  ): Redact | undefined {
+    const opened = this.fileByHandle.get(file)!;
+    if (!opened.isSegment || this.connect === null) return this.hiding(opened, positionBytes);
+    const knownBytes = opened.redacted === null ? Infinity : (opened.redacted?.length ?? -1);
+    if (knownBytes < positionBytes + target.length)
+      opened.redacted = this.connect.readSegment(this.disk, file);
+    const { redacted } = opened;
+    if (redacted == null) return undefined;
+    return ({ length }) => Buffer.concat([redacted.subarray(positionBytes)], length);
+  }
+
   private hiding(
-    { path, mayHaveSecrets }: Omit<OpenFile, 'own'>,
+    { path, mayHaveSecrets }: Pick<OpenFile, 'path' | 'mayHaveSecrets'>,
     positionBytes: number,
   ): Redact | undefined {
     const { passwords } = this;

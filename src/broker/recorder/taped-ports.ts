@@ -24,7 +24,8 @@ import type {
   TakenRequest,
   WaitingRequest,
 } from '../server/fault-port.ts';
-import { Action, PortResult, type Tape, tapedBoolean } from './tape.ts';
+import type { ConnectRedactor } from './connect-redactor.ts';
+import { Action, hidesRecords, PortResult, type Tape, tapedBoolean } from './tape.ts';
 import { type DiskTraits, TapedDisk } from './taped-disk.ts';
 import type { WrittenFiles } from './written-files.ts';
 
@@ -36,7 +37,7 @@ const FaultOutcome = { none: 0, same: 1, other: 2 } as const;
 
 /**
  * Returns broker options whose disk, transport and other ports are recorded or replayed through `tape`. `passwords`
- * redacts secrets in their results. It is null when replaying an older recording, which still contains some secrets.
+ * redacts secrets in their results. `connect` is null in a replay.
  */
 export function tapedOptions(
   tape: Tape,
@@ -44,20 +45,21 @@ export function tapedOptions(
   own: WrittenFiles,
   diskTraits: DiskTraits,
   passwords: PasswordRedactor,
+  connect: ConnectRedactor | null,
 ): BrokerOptions {
   const { disk, transport, secrets, saslWorker, peerLoginWorker, stopwatch, faultPort } = options;
   const { findKeyStoreProblem } = options;
   return {
     ...options,
-    disk: new TapedDisk(tape, disk, own, diskTraits, passwords),
-    transport: new TapedTransport(tape, transport),
+    disk: new TapedDisk(tape, disk, own, diskTraits, passwords, connect),
+    transport: new TapedTransport(tape, transport, connect),
     secrets: tapedSecrets(tape, secrets),
     saslWorker: new TapedSaslWorker(tape, saslWorker),
     peerLoginWorker: new TapedSaslWorker(tape, peerLoginWorker),
     stopwatch: { micros: () => tape.number(PortResult.stopwatch, () => stopwatch.micros()) },
     findKeyStoreProblem: (...args) =>
       tape.value(PortResult.keyStores, () => findKeyStoreProblem(...args)),
-    faultPort: faultPort == null ? null : new TapedFaultPort(tape, faultPort),
+    faultPort: faultPort == null ? null : new TapedFaultPort(tape, faultPort, connect),
   };
 }
 
@@ -93,11 +95,13 @@ function tapedMemory(tape: Tape, memory: TransportMemory): TransportMemory {
 
 class TapedTransport implements Transport {
   readonly hidesSecrets = true;
+  readonly hidesRecords: () => boolean;
   readonly memory: TransportMemory | undefined;
   private readonly tape: Tape;
   private readonly transport: Transport;
 
-  constructor(tape: Tape, transport: Transport) {
+  constructor(tape: Tape, transport: Transport, connect: ConnectRedactor | null) {
+    this.hidesRecords = () => hidesRecords(tape, connect);
     this.tape = tape;
     this.transport = transport;
     this.memory = transport.memory && tapedMemory(tape, transport.memory);
@@ -208,10 +212,12 @@ class TapedFaultPort implements FaultPort {
   readonly audit: AuditPort;
   private readonly tape: Tape;
   private readonly port: FaultPort;
+  private readonly connect: ConnectRedactor | null;
   /** Tickets of responses that contain secrets and that an injected fault is delaying. */
   private readonly secretTickets: Set<number>;
 
-  constructor(tape: Tape, port: FaultPort) {
+  constructor(tape: Tape, port: FaultPort, connect: ConnectRedactor | null) {
+    this.connect = connect;
     this.tape = tape;
     this.port = port;
     this.secretTickets = new Set();
@@ -235,7 +241,11 @@ class TapedFaultPort implements FaultPort {
     });
     if (fate === FaultOutcome.none) return null;
     if (fate === FaultOutcome.same) return taken.request;
-    return this.tape.value(PortResult.faultOnRequest, () => handled);
+    return this.tape.value(
+      PortResult.faultOnRequest,
+      () => handled,
+      (request) => this.connect!.redactDecoded(request),
+    );
   }
 
   onAnswer(slot: ReplySlot, answer: BrokerAnswer, nowMs: number): ResponseDelivery | null {
@@ -247,7 +257,7 @@ class TapedFaultPort implements FaultPort {
         ? FaultOutcome.same
         : FaultOutcome.other;
     });
-    const isSecret = isSensitiveResponse(slot);
+    const isSecret = isSensitiveResponse(slot, () => hidesRecords(this.tape, this.connect));
     if (fate === FaultOutcome.none) {
       if (isSecret) this.secretTickets.add(slot.ticket);
       return null;
