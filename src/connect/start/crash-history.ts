@@ -3,7 +3,7 @@ import type { RunnerFailure } from '../../services/worker/messages.ts';
 
 /** How long a restarted process traces its connectors. A process that runs this long clears all suspicion. */
 const TRACE_MS = 600_000;
-/** One crash proves little: a connector can be running by chance when another has filled the heap. */
+/** A connector that has caused one crash may not do so again. */
 const ATTRIBUTED_CRASHES_MAX = 2;
 
 export class CrashHistory {

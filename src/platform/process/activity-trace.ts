@@ -1,13 +1,23 @@
 /**
  * Tells a parent process which activity, such as a connector, is running in its child, so that the parent can attribute a
  * crash of any kind. An activity comprises every callback that its code has caused. At each change, the child writes the
- * activity's name to a pipe, before the code runs. That costs a system call, so a child traces only after a crash.
+ * activity's name and the memory in use to a pipe, before the code runs. That costs a system call, so a child traces only after a crash.
  */
 import { createHook, executionAsyncResource } from 'node:async_hooks';
 import { writeSync } from 'node:fs';
+import { getHeapStatistics } from 'node:v8';
+import { resourceLimits } from 'node:worker_threads';
 import { setImmediate, setTimeout } from '../real-time.ts';
 
 export const ACTIVITY_FD = 4;
+
+/** An activity, with the memory that was in use when it last began to run. */
+export type ActivityStart = {
+  readonly name: string;
+  /** The used part of the heap's limit, from 0 to 1. */
+  readonly heapShare: number;
+  readonly residentBytes: number;
+};
 
 const ACTIVITY: unique symbol = Symbol('activity');
 type Resource = { [ACTIVITY]?: string | null };
@@ -56,10 +66,17 @@ function enter(name: string | null): void {
   }
   current = name;
   try {
-    writeSync(ACTIVITY_FD, `${JSON.stringify(name)}\n`);
+    writeSync(ACTIVITY_FD, `${JSON.stringify(name === null ? null : startOf(name))}\n`);
   } catch {
     // The parent has gone, or is not reading. A crash is then not attributed.
   }
+}
+
+function startOf(name: string): ActivityStart {
+  const { used_heap_size: usedBytes, heap_size_limit: totalBytes } = getHeapStatistics();
+  // V8's total includes the young generation, which cannot keep objects.
+  const limitBytes = totalBytes - (resourceLimits.maxYoungGenerationSizeMb ?? 0) * 2 ** 20;
+  return { name, heapShare: usedBytes / limitBytes, residentBytes: process.memoryUsage.rss() };
 }
 
 /** The parent's side of the pipe. */
@@ -68,9 +85,9 @@ export class ActivityReader {
   private tail: Buffer = Buffer.alloc(0);
 
   /** The activity that is running, or that was running when the child ended. */
-  get last(): string | null {
+  get last(): ActivityStart | null {
     try {
-      return JSON.parse(this.tail.toString().split('\n')[0]!) as string | null;
+      return JSON.parse(this.tail.toString().split('\n')[0]!) as ActivityStart | null;
     } catch {
       return null;
     }

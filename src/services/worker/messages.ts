@@ -83,7 +83,10 @@ export type FromWorker =
 export type RunnerFailure = {
   readonly cause: string;
   readonly stack?: string | undefined;
-  /** The activity that was running, if the service's process traced them (`platform/process/activity-trace.ts`). */
+  readonly isOutOfHeap?: boolean;
+  /** The size of a process that has exceeded its share of a container's memory. */
+  readonly residentBytes?: number;
+  /** The activity that has caused the failure, if the process traced them (`platform/process/activity-trace.ts`). */
   readonly activity?: string | null;
 };
 

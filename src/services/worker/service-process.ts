@@ -6,7 +6,11 @@
 
 import type { Socket } from 'node:net';
 import { totalmem } from 'node:os';
-import { ACTIVITY_FD, ActivityReader } from '../../platform/process/activity-trace.ts';
+import {
+  ACTIVITY_FD,
+  ActivityReader,
+  type ActivityStart,
+} from '../../platform/process/activity-trace.ts';
 import { type ChildProcess, startProcess } from '../../platform/process/child-process.ts';
 import { exitText } from '../../platform/process/exit-text.ts';
 import { processWideOptions } from '../../platform/process/node-options.ts';
@@ -84,7 +88,22 @@ async function watch(child: ChildProcess, { onMessage, onFailure }: RunnerEvents
   await waitAtMost(closed, DRAIN_TIMEOUT_MS);
   const isOutOfHeap = /^FATAL ERROR: .*out of memory/m.test(stderrTail);
   const cause = isOutOfHeap ? `out of memory (${HEAP_CONFIG})` : ending;
-  onFailure({ ...(reported ?? { cause }), activity: activity.last });
+  // SIGKILL comes from the kernel or from a user, whichever activity is running.
+  const isKilled = reported === null && child.signalCode === 'SIGKILL';
+  const failure = reported ?? { cause, isOutOfHeap };
+  onFailure({ ...failure, activity: isKilled ? null : culpritOf(failure, activity.last) });
+}
+
+/**
+ * Memory runs out in whichever activity allocates next. The running one is to blame only if it has itself taken half of the
+ * heap, or a third of the process's memory, since it last began to run.
+ */
+function culpritOf(
+  { isOutOfHeap, residentBytes }: RunnerFailure,
+  last: ActivityStart | null,
+): string | null {
+  if (last === null || (isOutOfHeap && last.heapShare > 1 / 2)) return null;
+  return last.residentBytes > ((residentBytes ?? Infinity) * 2) / 3 ? null : last.name;
 }
 
 /**

@@ -69,6 +69,6 @@ function usualYoungMegabytes(): number {
 /** `error` may be null or not an Error, because a thread can throw any value. */
 function failureOf(error: NodeJS.ErrnoException | null): RunnerFailure {
   if (error?.code === 'ERR_WORKER_OUT_OF_MEMORY')
-    return { cause: `out of memory (${HEAP_CONFIG})` };
+    return { cause: `out of memory (${HEAP_CONFIG})`, isOutOfHeap: true };
   return { cause: String(error?.message ?? error), stack: error?.stack };
 }

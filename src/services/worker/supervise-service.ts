@@ -53,8 +53,7 @@ function supervise(options: ProcessOptions): void {
       cause: `its event loop was blocked for ${(MISSED_PINGS_MAX * PING_INTERVAL_MS) / 1000} s`,
     });
   }, PING_INTERVAL_MS);
-  if (options.containerMegabytes !== undefined)
-    watchMemory(options.containerMegabytes, (cause) => onFailure({ cause }));
+  if (options.containerMegabytes !== undefined) watchMemory(options.containerMegabytes, onFailure);
 }
 
 /** Returns a function that sends a log line. Like the broker's own log, it drops lines instead of growing without limit. */

@@ -12,9 +12,15 @@ import { buildProgram, IN_512_MEGABYTES, killAll, Odradek } from '../program-pro
 const PLUGIN = `
 import { existsSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
+import { getHeapStatistics } from 'node:v8';
 const kept = [];
 const FAULTS = {
   kill: () => process.kill(process.pid, 'SIGKILL'),
+  abort: () => process.kill(process.pid, process.platform === 'win32' ? 'SIGKILL' : 'SIGABRT'),
+  hoard: () => { while (getHeapStatistics().used_heap_size < 100e6) kept.push(new Array(10_000).fill(0.5)); },
+  work: () => kept.length > 0 && Array.from({ length: 1000 }, () => new Array(10_000).fill(0.5)),
+  hoardBuffers: () => { while (process.memoryUsage.rss() < 300 * 2 ** 20) kept.push(Buffer.alloc(2 ** 23, 1)); },
+  workOnBuffers: () => { if (kept.length > 0) for (const buffer = Buffer.alloc(2 ** 26, 1); ; ) buffer[0]++; },
   throw: () => setTimeout(() => { throw new Error('from a timer'); }),
   reject: () => void Promise.reject(new Error('unhandled')),
   leak: () => { for (;;) kept.push(new Array(10_000).fill(kept.length)); },
@@ -68,7 +74,7 @@ async function start(workerSetting = 'offset.storage.partitions=1', env = IN_512
 
 const STANDALONE = 'offset.storage.file.filename=offsets.json';
 const CRASHES = [
-  ['kill', process.platform === 'win32' ? /exit code 1$/ : /SIGKILL/, STANDALONE],
+  ['abort', process.platform === 'win32' ? /exit code 1$/ : /SIGABRT/, STANDALONE],
   ['throw', /from a timer/, undefined],
   ['reject', /unhandled/, STANDALONE],
   ['leak', /out of memory/, STANDALONE],
@@ -99,6 +105,27 @@ it.each(CRASHES)(
     expect(await program.stop()).toBe(0);
   },
 );
+
+const UNPROVEN = [
+  ['another has filled the heap', 'work', 'hoard', /out of memory \(/],
+  ['another has filled the container', 'workOnBuffers', 'hoardBuffers', /out of memory: /],
+  // Windows reports a killed process like one that has exited.
+  ...(process.platform === 'win32' ? [] : [['the process is killed', 'kill', null, /SIGKILL/]]),
+] as const;
+
+it.each(UNPROVEN)('does not blame the running connector if %s', async (_, fault, leak, cause) => {
+  const { program, api, put } = await start(STANDALONE);
+  await put('running', { 'connector.class': 'Faulty', fault });
+  if (leak !== null) await put('leaking', { 'connector.class': 'Faulty', fault: leak });
+  write('armed');
+  const crashes = () => program.output.match(/the connect service failed.*/g) ?? [];
+  await waitUntil(() => crashes().length >= 3);
+  rmSync(join(cwd, 'armed'));
+  expect(crashes()[2]).toMatch(cause);
+  await waitUntil(async () => (await api.send('GET', '/connectors')).status === 200);
+  expect(program.output).not.toContain('keeps crashing');
+  await api.waitForStates('running', 'RUNNING', 'RUNNING');
+});
 
 it('ends when the broker is killed, even while a plug-in blocks its event loop', async () => {
   const { program, put } = await start(STANDALONE);
