@@ -18,8 +18,12 @@ type TestEvent = {
 };
 
 const jestsOwn = loadPackage('jest-environment-node') as {
-  readonly TestEnvironment: NewEnvironment;
+  readonly TestEnvironment?: NewEnvironment;
 };
+if (jestsOwn.TestEnvironment === undefined)
+  throw new Error(
+    'odradek/jest/environment needs Jest 28 or later: run "npm install --save-dev jest@latest"',
+  );
 const NodeTestEnvironment: NewEnvironment = jestsOwn.TestEnvironment;
 
 class KafkaEnvironment extends NodeTestEnvironment {

@@ -1,7 +1,7 @@
 /** `odradek install`, against a registry on this machine that serves the output of `npm pack`. */
 import { execFile, execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { dirname, join } from 'node:path';
@@ -14,6 +14,7 @@ import { PackageRegistry } from '../../../src/install/package-registry.ts';
 import {
   libraryDirectory,
   loadOptionalPackage,
+  OLDEST_VERSIONS,
   TESTED_VERSIONS,
 } from '../../../src/platform/optional-package.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
@@ -135,6 +136,51 @@ it('names the command for a missing library, and then loads it from the cache', 
   const { install } = await setUp((_, response) => response.end(TARBALL));
   await install(libraryDirectory(LOCKED.name, process.env));
   expect(load()).toMatchObject({ version: '1.0.0' });
+});
+
+/** Puts a package into `node_modules`. As in many libraries, its exports hide `package.json`. */
+function addPackage(project: string, name: string, version: string): void {
+  const directory = join(project, 'node_modules', name);
+  mkdirSync(join(directory, 'lib'), { recursive: true });
+  const manifest = { name, version, exports: './lib/index.js' };
+  writeFileSync(join(directory, 'package.json'), JSON.stringify(manifest));
+  writeFileSync(join(directory, 'lib/package.json'), '{"type":"commonjs"}');
+  writeFileSync(join(directory, 'lib/index.js'), `exports.version = '${version}';`);
+}
+
+it.each([
+  ['2.3.0-r.1', true],
+  ['2.10.0', true],
+  ['2.2.9', false],
+  ['1.5.0-r.2', false],
+  ['3.0.0', false],
+])("loads a project's library in version %s only if it is supported", (version, isSupported) => {
+  const name = '@test/versioned';
+  const project = temporaryDirectory();
+  const tables = [TESTED_VERSIONS, OLDEST_VERSIONS] as Map<string, string>[];
+  tables[0]!.set(name, '2.4.0');
+  tables[1]!.set(name, '2.3.0');
+  vi.stubEnv('ODRADEK_CACHE', join(project, 'cache'));
+  const cwd = vi.spyOn(process, 'cwd').mockReturnValue(project);
+  onTestFinished(() => {
+    for (const table of tables) table.delete(name);
+    cwd.mockRestore();
+    vi.unstubAllEnvs();
+  });
+  addPackage(project, name, version);
+  const load = () => loadOptionalPackage(name, 'the test');
+  if (!isSupported) {
+    expect(load).toThrow(
+      `the test needs the package ${name} in version 2.3.0 or a later 2.x, but found ${version}: run "odradek install ${name}", which leaves the project's version as it is, or "npm install ${name}@2.4.0"`,
+    );
+  }
+  addPackage(libraryDirectory(name, process.env), name, '2.4.0');
+  expect(load()).toEqual({ version: isSupported ? version : '2.4.0' });
+});
+
+it('accepts every version of an optional peer in package.json, because npm would refuse to install beside another', () => {
+  const manifest = readFileSync(new URL('../../../package.json', import.meta.url), 'utf8');
+  expect(new Set(Object.values(JSON.parse(manifest).peerDependencies))).toEqual(new Set(['*']));
 });
 
 it('names ODRADEK_CACHE if the cache cannot be written', async () => {

@@ -9,6 +9,7 @@ import { installingCases } from './installing.js';
 import { newerNodeCases } from './newer-node.js';
 import { npmVersionCases } from './npm-versions.js';
 import { packedManualCases } from './packed-manual.js';
+import { peerCases } from './peers.js';
 import { options } from './project.js';
 import { publishingCases } from './publishing.js';
 import { runnerCases } from './runners.js';
@@ -22,6 +23,7 @@ const cases = [
   ...runnerCases,
   ...newerNodeCases,
   ...installingCases,
+  ...peerCases,
   ...packedManualCases,
   ...npmVersionCases,
   ...runtimeCases,

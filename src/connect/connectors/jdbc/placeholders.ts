@@ -1,4 +1,4 @@
-/** Finds JDBC's `?` placeholders and semicolons in a user's SQL, outside of its strings, quoted names and comments. */
+/** Finds JDBC's `?` placeholders in a user's SQL, outside of its strings, quoted names and comments. */
 import type { Dialect } from './dialect.ts';
 
 const BLOCK_COMMENT = /\/\*[\s\S]*?\*\//;
@@ -16,14 +16,8 @@ const TOKENS: Readonly<Record<Dialect['kind'], readonly RegExp[]>> = {
   sqlite: [...STANDARD, /`[^`]*`/, /\[[^\]]*\]/],
 };
 
-function tokenizer(kind: Dialect['kind'], wanted: RegExp = /\?/): RegExp {
-  return new RegExp([...TOKENS[kind], wanted].map(({ source }) => source).join('|'), 'g');
-}
-
-/** Returns the SQL before its first semicolon, so that it can be a subquery. */
-export function firstStatement(sql: string, kind: Dialect['kind']): string {
-  const end = [...sql.matchAll(tokenizer(kind, /;/))].find(([token]) => token === ';');
-  return sql.slice(0, end?.index);
+function tokenizer(kind: Dialect['kind']): RegExp {
+  return new RegExp([...TOKENS[kind], /\?/].map(({ source }) => source).join('|'), 'g');
 }
 
 /** Replaces each placeholder with the result of `replace`, and each `??` with the operator that it stands for. */

@@ -1,5 +1,5 @@
 /** A new database for each test, with the records and the connectors that the JDBC tests share. */
-import { beforeEach, expect } from 'vitest';
+import { beforeEach } from 'vitest';
 import { confluentJdbcSink } from '../../../../src/connect/connectors/jdbc/sink/confluent-sink.ts';
 import { debeziumJdbcSink } from '../../../../src/connect/connectors/jdbc/sink/debezium-sink.ts';
 import { jdbcSource } from '../../../../src/connect/connectors/jdbc/source/source-plugin.ts';
@@ -15,8 +15,6 @@ import {
 
 export type TestDatabase = {
   readonly kind: 'postgres' | 'mysql' | 'sqlite';
-  /** A part of the warning about the driver that each task logs when it starts. */
-  readonly driverWarning?: string;
   /** The connection settings of a new, empty database. */
   create(): Promise<Record<string, string>>;
   /** Runs statements in that database, and returns the last one's rows as text. */
@@ -69,13 +67,6 @@ export function useDatabase(target: TestDatabase): void {
   });
 }
 
-/** Checks and removes the warning about the driver, so that the shared tests see only their own warnings. */
-function started<Task extends RunningSink | RunningSource>(task: Task): Task {
-  if (current.driverWarning !== undefined)
-    expect((task.warnings as string[]).shift()).toContain(current.driverWarning);
-  return task;
-}
-
 const NO_RETRIES = { 'max.retries': '0' };
 
 export const sql: TestDatabase['sql'] = (text) => current.sql(text);
@@ -85,16 +76,14 @@ export const sink = (
   config: object,
   tolerates: boolean | 'with a queue' = false,
 ): Promise<RunningSink> =>
-  startSink(confluentJdbcSink, { ...current.connection, ...NO_RETRIES, ...config }, tolerates).then(
-    started,
-  );
+  startSink(confluentJdbcSink, { ...current.connection, ...NO_RETRIES, ...config }, tolerates);
 export const debeziumSink = (config: object): Promise<RunningSink> =>
   startSink(debeziumJdbcSink, {
     ...current.connection,
     'connection.username': current.connection['connection.user'] ?? '',
     ...{ 'insert.mode': 'upsert', 'primary.key.mode': 'record_key', 'schema.evolution': 'basic' },
     ...config,
-  }).then(started);
+  });
 export const source = (
   config: object,
   offset?: (partition: Flat) => Flat | null,
@@ -103,7 +92,7 @@ export const source = (
     jdbcSource,
     { ...current.connection, 'poll.interval.ms': '10', 'topic.prefix': 'db.', ...config },
     offset,
-  ).then(started);
+  );
 export const timestampType = (): string => (current.kind === 'mysql' ? 'datetime(6)' : 'timestamp');
 export const BY_KEY = {
   'insert.mode': 'upsert',

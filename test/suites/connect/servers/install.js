@@ -102,10 +102,11 @@ export function mariadbPrograms() {
 }
 
 /**
- * Returns a project that has only this SQLite driver, and installs it if necessary. better-sqlite3 is no dependency of the
+ * Returns a project that has only SQLite's driver, and installs it if necessary. better-sqlite3 is no dependency of the
  * repository, because npm compiles it wherever its prebuilt binary cannot be downloaded.
  */
-export function sqliteDriverProject(name = 'better-sqlite3', version = '12.11.1') {
+export function sqliteDriverProject() {
+  const [name, version] = ['better-sqlite3', '12.11.1'];
   const project = join(
     cacheDirectory,
     `${name}-${Number.parseInt(version, 10)}-abi-${process.versions.modules}`,

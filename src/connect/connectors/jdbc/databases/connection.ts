@@ -54,8 +54,6 @@ export class Connection {
     const { log } = this.context;
     for (const name of this.address.unknownParameters)
       log.warn(`${name} is not a known parameter of connection.url, and has no effect`);
-    const warning = this.address.kind === 'sqlite' ? loadSqliteDriver().warning : undefined;
-    if (warning !== undefined) log.warn(warning);
     try {
       await this.use(async () => {});
     } catch (error) {

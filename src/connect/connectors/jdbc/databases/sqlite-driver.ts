@@ -3,11 +3,10 @@ import type { Cell } from '../dialect.ts';
 import { replacePlaceholders } from '../placeholders.ts';
 import type { Row } from './database.ts';
 
-export type Driver = {
-  open(path: string, options: { fileMustExist: boolean; timeout: number }): Handle;
-  /** What a task logs about the driver when it starts. */
-  readonly warning?: string;
-};
+export type Driver = new (
+  path: string,
+  options: { fileMustExist: boolean; timeout: number },
+) => Handle;
 
 export type Handle = {
   prepare(sql: string): Prepared;

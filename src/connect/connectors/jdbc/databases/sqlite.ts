@@ -3,11 +3,7 @@
  * of a killed process. `node:sqlite` is absent from Node 20, and libsql cuts text at a NUL character. The driver's calls
  * block, so the connectors keep them short.
  */
-import {
-  isInstalled,
-  loadOptionalPackage,
-  MissingPackageError,
-} from '../../../../platform/optional-package.ts';
+import { loadOptionalPackage, MissingPackageError } from '../../../../platform/optional-package.ts';
 import { ConnectError, DataError, RetriableError } from '../../../data/errors.ts';
 import { ConflictError, TableError } from '../../sql/failures.ts';
 import { BATCH_BYTES, rowBytes } from '../../sql/row-queue.ts';
@@ -15,7 +11,6 @@ import type { Cell, Statement, TableName } from '../dialect.ts';
 import type { SqliteAddress } from '../url/jdbc-url.ts';
 import type { ColumnType, Cursor, Database, ListedTable, ResultColumn, Row } from './database.ts';
 import { type Driver, describeAsView, type Handle, type Origin } from './sqlite-driver.ts';
-import { type WasmPackage, wasmDriver } from './sqlite-wasm.ts';
 
 /** How long a call blocks for another program's lock. After that, the worker retries. */
 const BUSY_TIMEOUT_MS = 100;
@@ -45,18 +40,8 @@ const FIND_ROW_ID = `SELECT max(name) FROM pragma_table_info(?) WHERE pk
 const COUNT_VIOLATIONS = `SELECT count(*) FROM sqlite_schema s, pragma_foreign_key_check(s.name)
   WHERE s.type = 'table' AND s.sql LIKE '%DEFERRED%' AND (SELECT foreign_keys FROM pragma_foreign_keys)`;
 
-/** Falls back on the driver of an earlier release. If that is missing too, the error names better-sqlite3. */
 export function loadSqliteDriver(): Driver {
   const subject = 'a connector for SQLite';
-  try {
-    return loadNativeDriver(subject);
-  } catch (error) {
-    if (!(error instanceof MissingPackageError && isInstalled('node-sqlite3-wasm'))) throw error;
-    return wasmDriver(loadOptionalPackage<WasmPackage>('node-sqlite3-wasm', subject));
-  }
-}
-
-function loadNativeDriver(subject: string): Driver {
   const { version } = loadOptionalPackage<{ version: string }>(
     'better-sqlite3/package.json',
     subject,
@@ -67,16 +52,12 @@ function loadNativeDriver(subject: string): Driver {
       `on Node 20, ${subject} needs version 12 of its driver: run "npm install better-sqlite3@12"`,
     );
   }
-  type Constructor = new (...args: Parameters<Driver['open']>) => Handle;
-  const Native = loadOptionalPackage<Constructor>('better-sqlite3', subject);
-  return { open: (path, options) => new Native(path, options) };
+  return loadOptionalPackage<Driver>('better-sqlite3', subject);
 }
 
 export function openSqlite({ path, pragmas }: SqliteAddress, fileMustExist: boolean): Database {
-  const driver = loadSqliteDriver();
-  const handle = guarded(path, () =>
-    driver.open(path, { fileMustExist, timeout: BUSY_TIMEOUT_MS }),
-  );
+  const Sqlite = loadSqliteDriver();
+  const handle = guarded(path, () => new Sqlite(path, { fileMustExist, timeout: BUSY_TIMEOUT_MS }));
   try {
     for (const pragma of pragmas) guarded(path, () => handle.pragma(pragma));
   } catch (error) {
