@@ -16,6 +16,8 @@ export type TopicSpec = {
   /** Default: 3, which is Java's replication factor for internal topics and dead letter queues. */
   readonly replicationFactorMax?: number | undefined;
   readonly configs?: ReadonlyMap<string, string>;
+  /** The setting that forbids creating the topic. If it is given, a missing topic is an error. */
+  readonly creationDisabledBy?: string | undefined;
 };
 
 class TooFewBrokersError extends UnavailableError {}
@@ -35,6 +37,10 @@ async function tryCreate(client: Client, topic: TopicSpec): Promise<boolean | nu
   const { name, partitions, configs = [], replicationFactorMax = 3 } = topic;
   const { topics, brokers } = await client.fetchMetadata([name]);
   if (topics[0]!.errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return null;
+  if (topic.creationDisabledBy !== undefined)
+    throw new UserError(
+      `the topic ${name} does not exist, and ${topic.creationDisabledBy} is false`,
+    );
   let { replicationFactor } = topic;
   if (replicationFactor === undefined) {
     // A broker that is down now must not leave the topic with too few replicas for `min.insync.replicas`.

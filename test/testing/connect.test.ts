@@ -18,6 +18,23 @@ const keysOf = (records: readonly { key: unknown }[]) => records.map(({ key }) =
 const worker = { 'key.converter': 'StringConverter', 'session.timeout.ms': 600_000 };
 
 describe('Connect in a test broker', () => {
+  it('creates no internal topic if its settings forbid it, and accepts a pin of the former version', async () => {
+    const connect = { worker: { 'internal.topics.automatic.creation.enable': false } };
+    await expect(startTestBroker({ timeoutMs, connect })).rejects.toThrow(
+      /connect-\w+ does not exist, and internal.topics.automatic.creation.enable is false/,
+    );
+    const compacted = { config: { 'cleanup.policy': 'compact' } };
+    const topics = {
+      'connect-configs': compacted,
+      'connect-offsets': compacted,
+      'connect-status': compacted,
+    };
+    await using kafka = await startTestBroker({ timeoutMs, connect, topics });
+    const pin = { 'key.converter': 'StringConverter', 'key.converter.plugin.version': '4.3.1' };
+    await kafka.connector('orders').apply({ ...generator(1), ...pin });
+    expect(keysOf(await kafka.records('orders', { count: 1 }))).toEqual(['0']);
+  });
+
   it('runs connectors with TLS and users, reports failures, and rewinds with a snapshot', async () => {
     await using kafka = await startTestBroker({
       timeoutMs,

@@ -1,5 +1,6 @@
 /** `odradek connect`: a Connect worker for any cluster. */
 
+import { dirname } from 'node:path';
 import { startConnectServer } from '../../connect/start/connect-server.ts';
 import { readConnectorFiles } from '../../connect/start/connector-files.ts';
 import type { Environment } from '../../platform/config/config-sources.ts';
@@ -14,7 +15,7 @@ export async function runConnect(args: ConnectArguments, environment: Environmen
   const state =
     mode.kind === 'distributed'
       ? `group ${mode.groupId}`
-      : `standalone, offsets in ${mode.offsetFile}`;
+      : `standalone, offsets in ${mode.isDefaultFile ? dirname(mode.offsetFile) : mode.offsetFile}`;
   noteVariables(variables, args);
   await withLogger(logLevel, warnings, async (logger) => {
     await serveUntilSignal({ ...args, image: 'connect' }, async () => {

@@ -27,18 +27,6 @@ export function checkPluginVersion(
   return `Plugin ${plugin.className} not found that matches the version range ${rangeOf(wanted)}, ${available}`;
 }
 
-/** Validation does not see a stored config again after its pinned version has been removed, nor the worker's own pins. */
-export function warnOfOtherVersion(
-  plugin: Versioned & { readonly className: string },
-  wanted: string | undefined,
-  warn: (text: string) => void,
-): void {
-  if (!hasVersion(plugin, wanted ?? ''))
-    warn(
-      `the task uses ${plugin.className} ${plugin.version}, which does not match the pinned version ${wanted}`,
-    );
-}
-
 /** Returns the installed versions of a plug-in's class, in ascending order. */
 export function versionsOf(plugin: Versioned): string[] {
   return [...new Set((plugin.copies ?? [plugin]).map((it) => it.version))].reverse();

@@ -13,7 +13,12 @@ import type {
 } from './record.ts';
 
 /** The version of Apache Kafka whose built-in plug-ins are reimplemented here. */
-export const CONNECT_VERSION = '4.3.1';
+export const CONNECT_VERSION = '4.4.0';
+/** The versions of such a plug-in. Stored configs can pin the one that an earlier release reported. */
+export const KAFKA_PLUGIN_VERSIONS: Pick<PluginBase<never, never>, 'version' | 'formerVersions'> = {
+  version: CONNECT_VERSION,
+  formerVersions: ['4.3.1'],
+};
 
 type PluginBase<Kind, Config> = {
   readonly kind: Kind;

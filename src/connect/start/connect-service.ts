@@ -43,6 +43,13 @@ export async function openConnectService(
       connectors,
       memory: { ...remembered, saveConfigEntries: host.saveConfigEntries, release: host.release },
     });
+    // A source that cannot have the offsets file fails startup, like an invalid connector.
+    if (worker.mode.kind === 'standalone' && (await hasSource(connectors, runtime.plugins))) {
+      await runtime.openSourceOffsets().catch(async (error: unknown) => {
+        await app.close();
+        throw error;
+      });
+    }
     return {
       routing: (request, response) => app.routing(request, response),
       close: () => app.close().then(() => runtime.close()),
@@ -106,6 +113,16 @@ async function allowFiles(
     const plugin = await plugins.find('connector', classNameOf(config)).catch(() => null);
     if (plugin !== null) files.allowFilesOf(plugin, config);
   }
+}
+
+async function hasSource(
+  connectors: readonly Properties[],
+  plugins: PluginCatalog,
+): Promise<boolean> {
+  for (const config of connectors) {
+    if ((await plugins.findConnector(config).catch(() => null))?.kind === 'source') return true;
+  }
+  return false;
 }
 
 async function loadPlugins(worker: WorkerSettings, logger: BrokerLogger): Promise<PluginCatalog> {

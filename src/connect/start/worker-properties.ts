@@ -35,6 +35,7 @@ export type WorkerDefaults = {
 };
 
 const DEFAULT_OFFSET_FILE = 'connect-offsets.json';
+const CREATES_INTERNAL_TOPICS = 'internal.topics.automatic.creation.enable';
 const ANY = /./;
 export const NO_CLIENT: ClientOptions = { bootstrapServers: '' };
 const PRINCIPAL_SETTINGS = ['security.protocol', 'sasl.jaas.config', 'sasl.mechanism'];
@@ -44,6 +45,7 @@ const PREFIXES_WITHOUT_EFFECT = [
   ...['worker.sync.', 'worker.unsync.', 'connect.protocol', 'inter.worker.'],
   ...['retry.backoff.', 'reconnect.backoff.', 'request.timeout.ms', 'connections.max.idle.ms'],
   ...['metadata.max.age.ms', 'client.dns.lookup', 'send.buffer.bytes', 'receive.buffer.bytes'],
+  ...['bootstrap.resolve.timeout.ms', 'metadata.cluster.check.enable'],
 ];
 
 export function connectProperties(sources: ServiceSources): ServiceProperties {
@@ -154,7 +156,11 @@ function readMode(
     'disabled',
     'it needs distributed mode, so set group.id',
   );
-  return { kind: 'standalone', offsetFile: resolve(offsetFile ?? DEFAULT_OFFSET_FILE) };
+  return {
+    kind: 'standalone',
+    offsetFile: resolve(offsetFile ?? DEFAULT_OFFSET_FILE),
+    isDefaultFile: offsetFile === undefined,
+  };
 }
 
 function readDistributedMode(properties: ServiceProperties, groupId: string): DistributedMode {
@@ -205,6 +211,8 @@ function readStorageTopic(
       prefix,
       /^(?!(?:topic|partitions|replication\.factor|file\.filename)$)/,
     ),
+    creationDisabledBy:
+      properties.boolean(CREATES_INTERNAL_TOPICS) === false ? CREATES_INTERNAL_TOPICS : undefined,
   };
 }
 

@@ -59,6 +59,8 @@ export class DirectoryInUseError extends Error {}
 const heldHere: Set<string> = new Set();
 
 export type LockOptions = {
+  /** The name of the lock file, for a lock on only a part of the directory. Default: `.lock`. */
+  readonly fileName?: string;
   /**
    * How long to wait for a lock held by a broker in another container or on another host. If the holder's process is
    * visible from this one, locking fails immediately.
@@ -286,7 +288,7 @@ class HeldLock {
 
 async function lock(directory: string, options: LockOptions): Promise<HeldLock> {
   makeDurableDirectories(directory);
-  const path = join(directory, LOCK_FILE);
+  const path = join(directory, options.fileName ?? LOCK_FILE);
   const watch = new LockWatch(path);
   let note = '';
   for (;;) {

@@ -1,8 +1,16 @@
 /** Runs `odradek connect` and `odradek start --connect` as child processes. */
-import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { startTestBroker } from '../../../src/testing/index.ts';
+import { restClient } from '../../connect/worker/herder/test-worker.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { buildProgram, killAll, Odradek } from '../program-process.ts';
 
@@ -172,6 +180,88 @@ describe('odradek connect', () => {
     expect(await kafka.records('lines', { count: 1 })).toMatchObject([
       { value: { payload: { line: 'a' } } },
     ]);
+  });
+});
+
+describe('the default offsets file of odradek connect', () => {
+  type Cluster = Awaited<ReturnType<typeof startTestBroker>>;
+  const worker = (kafka: Cluster, files = 'source.properties') =>
+    run(`connect -b ${kafka.bootstrapServers} -p 0 --worker worker.properties ${files}`.trim());
+  const lines = async (kafka: Cluster, count: number) =>
+    (await kafka.records('lines', { count, decode: String })).map((it) => it.value);
+  const offsetFiles = () => readdirSync(cwd).filter((it) => it.startsWith('connect-offsets'));
+  /** Runs a worker until the topic has `count` records, and returns all of them. */
+  async function copy(kafka: Cluster, count: number) {
+    const program = worker(kafka);
+    await lines(kafka, count);
+    expect(await program.stop()).toBe(0);
+    expect(program.output).not.toMatch(/"level":"(?:warn|error)"/);
+    return (await kafka.records('lines', { decode: String })).map((it) => it.value);
+  }
+  const WORKER = 'value.converter=StringConverter\n';
+  beforeEach(() => {
+    write({ 'in.txt': 'a\n', 'source.properties': SOURCE, 'worker.properties': WORKER });
+  });
+
+  it('belongs to one cluster, so that the next one gets all records too, unless the user names it', async () => {
+    await using first = await startTestBroker({ timeoutMs });
+    await using second = await startTestBroker({ timeoutMs });
+    await using third = await startTestBroker({ timeoutMs });
+    expect(await copy(first, 1)).toEqual(['a']);
+    write({ 'in.txt': 'a\nb\n' });
+    expect(await copy(second, 1)).toEqual(['a', 'b']);
+    write({ 'in.txt': 'a\nb\nc\n' });
+    expect(await copy(first, 2)).toEqual(['a', 'b', 'c']);
+    expect(await copy(second, 3)).toEqual(['a', 'b', 'c']);
+    expect(offsetFiles().sort()).toEqual([
+      expect.stringMatching(/^connect-offsets-[\w-]{22}\.json$/),
+      'connect-offsets.json',
+    ]);
+    write({
+      'in.txt': 'a\nb\nc\nd\n',
+      'worker.properties': `${WORKER}offset.storage.file.filename=connect-offsets.json`,
+    });
+    expect(await copy(third, 1)).toEqual(['d']);
+  });
+
+  it('is adopted by the first cluster if it names none', async () => {
+    await using first = await startTestBroker({ timeoutMs });
+    await using second = await startTestBroker({ timeoutMs });
+    write({
+      'in.txt': 'a\nb\n',
+      'connect-offsets.json':
+        '[\n{"key":["source",{"filename":"in.txt"}],"value":{"position":2}}\n]\n',
+    });
+    expect(await copy(first, 1)).toEqual(['b']);
+    write({ 'in.txt': 'a\nb\nc\n' });
+    expect(await copy(second, 1)).toEqual(['a', 'b', 'c']);
+  });
+
+  it('has one running worker, and is free again after that worker is killed', async () => {
+    await using kafka = await startTestBroker({ timeoutMs });
+    await using other = await startTestBroker({ timeoutMs });
+    const holder = worker(kafka);
+    await lines(kafka, 1);
+    const refusal = /connect-offsets\.json.*another worker.*offset\.storage\.file\.filename/;
+    const refused = worker(kafka);
+    await find(refused, /(Connect on|another worker)/);
+    expect(refused.output).toMatch(refusal);
+    expect(await refused.ended).toBe(1);
+    expect(await copy(other, 1)).toEqual(['a']);
+
+    // A worker without a source needs no offsets file.
+    write({ 'sink.json': SINK });
+    const api = restClient(new URL(await urlOf(worker(kafka, 'sink.json'))).host);
+    await expect.poll(() => read('out.txt'), POLL).toBe('a\n');
+    const config = { 'connector.class': 'FileStreamSource', file: 'in.txt', topic: 'late' };
+    await api.send('PUT', '/connectors/late/config', config);
+    await api.waitForStates('late', 'RUNNING', 'FAILED');
+    expect((await api.get('/connectors/late/status')).tasks[0].trace).toMatch(refusal);
+
+    await holder.stop('SIGKILL');
+    write({ 'in.txt': 'a\nb\n' });
+    worker(kafka);
+    await expect.poll(() => read('out.txt'), POLL).toMatch(/b\n$/);
   });
 });
 

@@ -92,6 +92,20 @@ describe('worker properties', () => {
     expect(workerOf(both, { mode: 'standalone' }).server.worker.mode.kind).toBe('standalone');
   });
 
+  it("worker properties accept the settings that are new in Kafka 4.4's worker", () => {
+    const name = 'internal.topics.automatic.creation.enable';
+    const { server, warnings } = workerOf(
+      `group.id=g\n${name}=false\nmetadata.cluster.check.enable=true\nbootstrap.resolve.timeout.ms=0`,
+    );
+    expect(warnings).toEqual([]);
+    const topic = { creationDisabledBy: name };
+    expect(server.worker.mode).toMatchObject({
+      configTopic: topic,
+      offsetTopic: topic,
+      statusTopic: topic,
+    });
+  });
+
   it('worker properties cause a warning for a rebalance delay, which the worker does not have', () => {
     expect(workerOf('scheduled.rebalance.max.delay.ms=0').warnings).toEqual([]);
     expect(workerOf('scheduled.rebalance.max.delay.ms=300000').warnings).toEqual([

@@ -1,6 +1,6 @@
 /** `FileStreamSinkConnector`: appends each record's value as a line to a file, or to standard output. */
 import { type ConfigOf, defineConfig, setting } from '../../data/config.ts';
-import { CONNECT_VERSION, type SinkPlugin, type SinkTask } from '../../data/plugin.ts';
+import { KAFKA_PLUGIN_VERSIONS, type SinkPlugin, type SinkTask } from '../../data/plugin.ts';
 import { javaText } from '../../data/text/value-text.ts';
 import { FileOutput, type LineOutput, standardOutput } from './line-output.ts';
 
@@ -22,7 +22,7 @@ const plugin: SinkPlugin<ConfigOf<typeof definition>> = {
   kind: 'sink',
   className: 'org.apache.kafka.connect.file.FileStreamSinkConnector',
   taskClassName: 'org.apache.kafka.connect.file.FileStreamSinkTask',
-  version: CONNECT_VERSION,
+  ...KAFKA_PLUGIN_VERSIONS,
   config: definition,
   files: ({ file }) => (file ? [{ key: 'file', path: file }] : []),
   // The connector keeps no offsets of its own, so every change is valid.

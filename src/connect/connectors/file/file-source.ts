@@ -6,7 +6,7 @@ import { markedCharset, standardCharset } from '../../../base/text/decode-text.t
 import { type ConfigOf, defineConfig, nonEmpty, rangeReason, setting } from '../../data/config.ts';
 import { NULL_DATA } from '../../data/data.ts';
 import { ConnectError } from '../../data/errors.ts';
-import { CONNECT_VERSION, type SourcePlugin, type SourceTask } from '../../data/plugin.ts';
+import { KAFKA_PLUGIN_VERSIONS, type SourcePlugin, type SourceTask } from '../../data/plugin.ts';
 import type { Flat, Header, Position, SourceRecord } from '../../data/record.ts';
 import { primitiveSchema } from '../../data/schemas.ts';
 import { FileInput, type LineInput, StandardInput } from './line-input.ts';
@@ -54,7 +54,7 @@ const plugin: SourcePlugin<Config> = {
   kind: 'source',
   className: 'org.apache.kafka.connect.file.FileStreamSourceConnector',
   taskClassName: 'org.apache.kafka.connect.file.FileStreamSourceTask',
-  version: CONNECT_VERSION,
+  ...KAFKA_PLUGIN_VERSIONS,
   config: definition,
   files: ({ file }) => (file ? [{ key: 'file', path: file }] : []),
   exactlyOnce: ({ file }) => Boolean(file),

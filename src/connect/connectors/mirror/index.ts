@@ -1,7 +1,7 @@
 /** MirrorMaker 2 (KIP-382): the three connectors, with Apache Kafka's topic names, record formats and source offsets. */
 import type { Problem } from '../../data/config.ts';
 import { ConnectError } from '../../data/errors.ts';
-import { CONNECT_VERSION, type Plugin, type SourcePlugin } from '../../data/plugin.ts';
+import { KAFKA_PLUGIN_VERSIONS, type Plugin, type SourcePlugin } from '../../data/plugin.ts';
 import type { Flat } from '../../data/record.ts';
 import { CheckpointTask } from './checkpoint-task.ts';
 import { checkClusters } from './clusters.ts';
@@ -23,7 +23,7 @@ function connector(
     kind: 'source',
     className: `${PACKAGE}.Mirror${name}Connector`,
     taskClassName: `${PACKAGE}.Mirror${name}Task`,
-    version: CONNECT_VERSION,
+    ...KAFKA_PLUGIN_VERSIONS,
     config: MIRROR_CONFIG,
     validate: async (config) => [
       ...checkClusters(config, name === 'Heartbeat' ? ['target'] : ['source', 'target']),

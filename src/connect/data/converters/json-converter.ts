@@ -9,7 +9,7 @@ import { type ConfigOf, defineConfig, setting } from '../config.ts';
 import { type Data, NULL_DATA, type Schema } from '../data.ts';
 import { DataError } from '../errors.ts';
 import { lossWarner, type OnLoss } from '../loss-warnings.ts';
-import { CONNECT_VERSION, type Converter, type ConverterPlugin } from '../plugin.ts';
+import { type Converter, type ConverterPlugin, KAFKA_PLUGIN_VERSIONS } from '../plugin.ts';
 import { cachedBySchema } from '../schemas.ts';
 import { ALL_ROLES, CONVERTER_TYPE } from './converter-type.ts';
 import { JsonValueReader, readSchemaless } from './json-reader.ts';
@@ -195,7 +195,7 @@ function decodeText(bytes: Uint8Array): string {
 const plugin: ConverterPlugin<ConfigOf<typeof config>> = {
   kind: 'converter',
   className: 'org.apache.kafka.connect.json.JsonConverter',
-  version: CONNECT_VERSION,
+  ...KAFKA_PLUGIN_VERSIONS,
   roles: ALL_ROLES,
   config,
   create: (settings, { warn }) => new JsonConverter(settings, lossWarner('JsonConverter', warn)),

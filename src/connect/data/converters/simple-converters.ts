@@ -13,7 +13,7 @@ import {
 import { DataError } from '../errors.ts';
 import { lossWarner, type OnLoss } from '../loss-warnings.ts';
 import { typeOf } from '../numbers.ts';
-import { CONNECT_VERSION, type ConverterPlugin } from '../plugin.ts';
+import { type ConverterPlugin, KAFKA_PLUGIN_VERSIONS } from '../plugin.ts';
 import { CHARSET_NAMES, findCharset } from '../text/charsets.ts';
 import { parseLiteral } from '../text/parse-literal.ts';
 import { javaText, literalText } from '../text/value-text.ts';
@@ -37,7 +37,7 @@ const stringConfig = defineConfig({
 const stringConverter: ConverterPlugin<ConfigOf<typeof stringConfig>> = {
   kind: 'converter',
   className: 'org.apache.kafka.connect.storage.StringConverter',
-  version: CONNECT_VERSION,
+  ...KAFKA_PLUGIN_VERSIONS,
   roles: ALL_ROLES,
   config: stringConfig,
   create(config) {
@@ -56,7 +56,7 @@ const stringConverter: ConverterPlugin<ConfigOf<typeof stringConfig>> = {
 const simpleHeaderConverter: ConverterPlugin = {
   kind: 'converter',
   className: 'org.apache.kafka.connect.storage.SimpleHeaderConverter',
-  version: CONNECT_VERSION,
+  ...KAFKA_PLUGIN_VERSIONS,
   roles: ['header'],
   config: defineConfig({}),
   create(_settings, { warn }) {
@@ -112,7 +112,7 @@ function primitiveConverter(name: string, { type, size, write, read }: Codec): C
   return {
     kind: 'converter',
     className: `org.apache.kafka.connect.converters.${name}`,
-    version: CONNECT_VERSION,
+    ...KAFKA_PLUGIN_VERSIONS,
     roles: ALL_ROLES,
     config: defineConfig({ 'converter.type': CONVERTER_TYPE }),
     create: () => ({ encode, decode }),

@@ -2,7 +2,7 @@
 import { JavaRegex, JavaRegexError } from '../../../base/text/java-regex/java-regex.ts';
 import { type ConfigDefinition, type Setting, setting } from '../config.ts';
 import type { Data } from '../data.ts';
-import { CONNECT_VERSION, type Transform, type TransformPlugin } from '../plugin.ts';
+import { KAFKA_PLUGIN_VERSIONS, type Transform, type TransformPlugin } from '../plugin.ts';
 import type { ConnectRecord } from '../record.ts';
 
 export type Side = 'key' | 'value';
@@ -20,7 +20,7 @@ export function recordTransform<Config>(
   create: (config: Config, warn?: Warn) => Transform,
 ): TransformPlugin {
   const className = `org.apache.kafka.connect.transforms.${name}`;
-  return { kind: 'transformation', className, version: CONNECT_VERSION, config, create };
+  return { kind: 'transformation', className, ...KAFKA_PLUGIN_VERSIONS, config, create };
 }
 
 /** Defines the classes `Name$Key` and `Name$Value` of a transform. */

@@ -2,7 +2,7 @@
 import { JavaRegex } from '../../../base/text/java-regex/java-regex.ts';
 import { type ConfigDefinition, defineConfig, nonEmpty, setting } from '../config.ts';
 import {
-  CONNECT_VERSION,
+  KAFKA_PLUGIN_VERSIONS,
   type Predicate,
   type PredicatePlugin,
   type TransformPlugin,
@@ -15,7 +15,7 @@ function predicate<Config>(
   create: (config: Config) => Predicate,
 ): PredicatePlugin {
   const className = `org.apache.kafka.connect.transforms.predicates.${name}`;
-  return { kind: 'predicate', className, version: CONNECT_VERSION, config, create };
+  return { kind: 'predicate', className, ...KAFKA_PLUGIN_VERSIONS, config, create };
 }
 
 const headerConfig = defineConfig({

@@ -3,7 +3,7 @@
 import { messageOf } from '../../../base/error-message.ts';
 import { nearestWord } from '../../../base/text/nearest-word.ts';
 import { classNameOf, type Properties } from '../../core/config-records.ts';
-import { locationOf, selectCopy } from '../../core/plugin-version.ts';
+import { checkPluginVersion, locationOf, selectCopy } from '../../core/plugin-version.ts';
 import { BUILT_IN_DATA_PLUGINS } from '../../data/built-in.ts';
 import { ConnectError } from '../../data/errors.ts';
 import type { AnyPlugin, HostedStagePlugin } from '../../data/hosted-plugin.ts';
@@ -203,4 +203,17 @@ function kindOf({ kind }: AnyPlugin): PluginKind {
 function aliasesOf(className: string): string[] {
   const simpleName = className.slice(className.lastIndexOf('.') + 1);
   return [simpleName, simpleName.replace(KIND_SUFFIX, '')];
+}
+
+/**
+ * Returns the plug-in if it has the pinned version, and throws otherwise. Validation does not see a stored config again
+ * after that version has been removed, nor the worker's own pins.
+ */
+export function requireVersion<Found extends Parameters<typeof checkPluginVersion>[0]>(
+  plugin: Found,
+  wanted: string = '',
+): Found {
+  const problem = checkPluginVersion(plugin, wanted);
+  if (problem !== undefined) throw new UnknownPluginError(problem);
+  return plugin;
 }

@@ -17,6 +17,8 @@ export type StorageTopic = {
   readonly replicationFactor: number | undefined;
   /** Further topic configs, such as `offset.storage.min.insync.replicas` without its prefix. */
   readonly configs: Properties;
+  /** The setting that forbids creating the topic, if one does. */
+  readonly creationDisabledBy?: string | undefined;
 };
 
 /** The `TopicLog` options that all internal topics share. A worker reads committed records only. */
@@ -47,6 +49,8 @@ export type StandaloneMode = {
   readonly kind: 'standalone';
   /** `offset.storage.file.filename`. */
   readonly offsetFile: string;
+  /** Set if the settings name no file. `offsetFile` is then only that of the first cluster. */
+  readonly isDefaultFile?: boolean;
 };
 
 export type WorkerSettings = {

@@ -3,14 +3,14 @@
 import { messageOf } from '../../../base/error-message.ts';
 import type { BrokerLogger } from '../../../base/logger.ts';
 import { UserError } from '../../../base/user-error.ts';
-import { warnOfOtherVersion } from '../../core/plugin-version.ts';
 import { connectorHostOf } from '../../data/hosted-plugin.ts';
+import { DefaultOffsetStore } from '../offsets/default-offset-store.ts';
 import { FileOffsetStore } from '../offsets/file-offset-store.ts';
 import { OffsetAdmin } from '../offsets/offset-admin.ts';
 import type { OffsetStore } from '../offsets/offset-store.ts';
 import { SourceOffsets } from '../offsets/source-offsets.ts';
 import { TopicOffsetStore } from '../offsets/topic-offset-store.ts';
-import { PluginCatalog } from '../plugins/catalog.ts';
+import { PluginCatalog, requireVersion } from '../plugins/catalog.ts';
 import { ClientSettings } from '../settings/client-settings.ts';
 import { FileAccess } from '../settings/file-access.ts';
 import { parseTaskSettings } from '../settings/task-settings.ts';
@@ -43,11 +43,7 @@ export async function openTaskRuntime(
 ): Promise<TaskRuntime> {
   const files = new FileAccess(worker);
   await checkWorkerConverters(worker, plugins);
-  const { mode, client } = worker;
-  const store =
-    mode.kind === 'standalone'
-      ? await FileOffsetStore.open(mode.offsetFile)
-      : new TopicOffsetStore(client, mode.offsetTopic, logger);
+  const store = await openOffsetStore(worker, logger);
   const offsets = new OffsetAdmin(worker, plugins, store, logger);
   const shared = { worker, plugins, files, store, pace: new IdlePace() };
   const checked = async (connector: ConnectorSpec): Promise<ConnectorSpec> => {
@@ -71,6 +67,7 @@ export async function openTaskRuntime(
       void control.finished.then(() => stages.close());
       return control;
     },
+    openSourceOffsets: () => store.refresh(),
     readOffsets: async (connector) => offsets.read(await checked(connector)),
     alterOffsets: async (connector, positions) =>
       offsets.alter(await checked(connector), positions),
@@ -84,6 +81,15 @@ export async function openTaskRuntime(
       }),
     close: async () => void (await Promise.all([store.close(), plugins.close()])),
   };
+}
+
+async function openOffsetStore(
+  { mode, client }: WorkerSettings,
+  logger: BrokerLogger,
+): Promise<OffsetStore> {
+  if (mode.kind === 'distributed') return new TopicOffsetStore(client, mode.offsetTopic, logger);
+  if (mode.isDefaultFile) return new DefaultOffsetStore(mode.offsetFile, client, logger);
+  return FileOffsetStore.open(mode.offsetFile);
 }
 
 /** Throws a `UserError` if the worker's default converters cannot be created. */
@@ -110,7 +116,7 @@ async function runTask(
 ): Promise<void> {
   const { config } = spec.connector;
   const plugin = await plugins.findConnector(config);
-  warnOfOtherVersion(plugin, config.get('connector.plugin.version'), (it) => control.log.warn(it));
+  requireVersion(plugin, config.get('connector.plugin.version'));
   // A task config that a Java worker wrote may omit settings that the built-in connector needs.
   const taskConfig = connectorHostOf(plugin)
     ? spec.taskConfig

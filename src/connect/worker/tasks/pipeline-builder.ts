@@ -1,5 +1,4 @@
 /** Creates the converters, transforms and predicates of a task from its connector's config. */
-import { warnOfOtherVersion } from '../../core/plugin-version.ts';
 import type { RawConfig } from '../../data/config.ts';
 import { delegationOf, JAVA_DELEGATE } from '../../data/converters/delegation.ts';
 import { ConnectConfigError } from '../../data/errors.ts';
@@ -12,7 +11,7 @@ import {
   createConverter,
   type Predicate,
 } from '../../data/plugin.ts';
-import type { PluginCatalog } from '../plugins/catalog.ts';
+import { type PluginCatalog, requireVersion } from '../plugins/catalog.ts';
 import { type Properties, propertiesWithPrefix } from '../settings/worker-settings.ts';
 import { BatchPipeline } from './batch-pipeline.ts';
 import {
@@ -90,11 +89,8 @@ export class PipelineBuilder {
     await Promise.all(this.hosted.map((stage) => stage.close()));
   }
 
-  private readonly find: PluginCatalog['find'] = async (kind, name, choice) => {
-    const plugin = await this.plugins.find(kind, name, choice);
-    if (this.warn !== undefined) warnOfOtherVersion(plugin, choice?.version, this.warn);
-    return plugin;
-  };
+  private readonly find: PluginCatalog['find'] = async (kind, name, choice) =>
+    requireVersion(await this.plugins.find(kind, name, choice), choice?.version);
 
   /** `name` is the setting that names the converter's class. */
   private async openOwnConverter(

@@ -78,6 +78,8 @@ export type TaskRuntime = {
   readonly files: FileAccess;
   /** Starts a task in the background. It never throws: a failure to start is reported as FAILED. */
   startTask(spec: TaskSpec, listener: TaskListener): TaskHandle;
+  /** Opens the worker's store of source offsets, which otherwise happens when the first source needs it. */
+  openSourceOffsets(): Promise<void>;
   readOffsets(connector: ConnectorSpec): Promise<Position[]>;
   /**
    * Stores the positions of a stopped connector. A null offset removes one.

@@ -74,7 +74,7 @@ const OTHER_ERRORS: Record<number, Errors> = {
   // Java stops at the unknown version, and omits the remaining settings.
   50: {
     'connector.class': /version range \[9.9,9.9\]/,
-    'connector.plugin.version': /available versions: \[4.3.1\]/,
+    'connector.plugin.version': /available versions: \[4.4.0\]/,
   },
   53: { 'transforms.a.type': UNKNOWN_CLASS },
   54: { 'transforms.a.type': /Cast is incomplete. Use one of: / },

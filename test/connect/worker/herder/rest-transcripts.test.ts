@@ -7,6 +7,7 @@ import { gunzipSync } from 'node:zlib';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { causesRootFirst } from '../../../../src/base/text/stack-trace.ts';
 import { startTestBroker, type TestBroker } from '../../../../src/testing/index.ts';
+import { CURRENT_KAFKA } from '../../../support/kafka-releases.js';
 import { temporaryDirectory } from '../../../support/temporary-directory.js';
 import { OTHER_CONFIG_RECORDS, REJECTIONS, VALIDATION_ERRORS } from './rest-differences.ts';
 import { type Json, POLL_OPTIONS, startWorker, type TestWorker } from './test-worker.ts';
@@ -36,7 +37,11 @@ async function replay(name: string): Promise<number> {
   const text = gunzipSync(
     readFileSync(new URL(`../../../fixtures/connect/${name}.jsonl.gz`, import.meta.url)),
   ).toString();
-  const steps = text.trim().split('\n');
+  // Odradek reports a later version than the recorded worker, but a query may still name that one.
+  const steps = text
+    .replace(/(?<!\?version=)4\.3\.1/g, CURRENT_KAFKA)
+    .trim()
+    .split('\n');
   for (const line of steps) {
     await player.play(
       JSON.parse(line.replaceAll('<dir>', dir).replaceAll('<worker>', player.worker?.id ?? '')),

@@ -462,25 +462,22 @@ it('a sink task warns of a put that exceeds max.poll.interval.ms, and of no earl
   ]);
 });
 
-it('a task warns of each pinned plug-in version that is not installed', async () => {
+it.each([
+  'connector.plugin.version',
+  'key.converter.plugin.version',
+  'transforms.t.plugin.version',
+  'predicates.p.plugin.version',
+])('a task fails if %s pins a version that is not installed', async (pin) => {
   const host = await worker(await withRecords(['a']), [listSink(() => ({})).plugin]);
-  host.start({
+  const config = {
     ...SINK,
-    'connector.plugin.version': '91',
     'key.converter': 'StringConverter',
-    'key.converter.plugin.version': '92',
-    'header.converter': 'StringConverter',
-    'header.converter.plugin.version': '[1,)',
     transforms: 't',
     'transforms.t.type': 'Filter',
-    'transforms.t.plugin.version': '93',
     'transforms.t.predicate': 'p',
     'predicates.p.type': 'RecordIsTombstone',
-    'predicates.p.plugin.version': '94',
-  });
+  };
+  expect(await host.start({ ...config, [pin]: '91' }).trace()).toContain('version range [91,91]');
+  host.start({ ...config, [pin]: '[1,)' });
   await expectCommitted(host, 1);
-  const pins = host.log.flatMap(
-    (it) => /does not match the pinned version (.*)/.exec(it)?.[1] ?? [],
-  );
-  expect(pins).toEqual(['91', '92', '93', '94']);
 });
