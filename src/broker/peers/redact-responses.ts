@@ -4,7 +4,7 @@
 
 import { ApiKey, responseHeaderVersion } from '../../protocol/api-keys.ts';
 import { envelope } from '../../protocol/generated/envelope.ts';
-import { fetch } from '../../protocol/generated/fetch.ts';
+import { type FetchResponse, fetch } from '../../protocol/generated/fetch.ts';
 import { fetchSnapshot } from '../../protocol/generated/fetch-snapshot.ts';
 import { readResponseHeader } from '../../protocol/generated/headers.ts';
 import { saslAuthenticate } from '../../protocol/generated/sasl-authenticate.ts';
@@ -28,7 +28,7 @@ export function redactResponse(
   passwords: PasswordRedactor,
   config: KafkaConfig,
 ): Buffer {
-  // Fetch responses from brokers contain only topic records, which are not redacted.
+  // Fetch responses from brokers contain only topic records, which `ConnectRedactor` examines.
   if (role !== 'controller' && apiKey !== ApiKey.SaslAuthenticate) return frame;
   const copy = Buffer.from(frame);
   const reader = new WireReader(copy);
@@ -40,6 +40,12 @@ export function redactResponse(
     copy.fill(0xff, CORRELATION_ID_BYTES);
   }
   return copy;
+}
+
+/** Decodes a whole Fetch response frame. The records are views of the frame. */
+export function readFetchedTopics(reader: WireReader, apiVersion: number): FetchResponse['responses'] {
+  readResponseHeader(reader, responseHeaderVersion(ApiKey.Fetch, apiVersion));
+  return fetch.read(reader, apiVersion).responses;
 }
 
 function redactBody(

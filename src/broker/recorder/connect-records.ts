@@ -16,9 +16,10 @@ import {
 } from '../../protocol/records/record-batch.ts';
 import { decompressedBytesMaxFor, RecordCursor } from '../../protocol/records/record-cursor.ts';
 
-/** The keys of the config topic and the status topic. The first group has those that applications use too. */
-const CONNECT_KEY =
-  /^(?:(connector-|task-|commit-|session-key$)|target-state-|restart-connector-|tasks-fencing-|logger-cluster-|status-(?:connector|task|topic)-)/;
+/** The keys of the config topic that applications use too, so that the value must decide. */
+const COMMON_KEYS = 'connector-|task-|commit-|session-key$';
+const OWN_KEYS = 'target-state-|restart-connector-|tasks-fencing-|logger-cluster-|status-(?:connector|task|topic)-';
+const CONNECT_KEY = new RegExp(`^(?:(${COMMON_KEYS})|${OWN_KEYS})`);
 /** The first letters of those keys, which rule out most other records without a conversion to text. */
 const FIRST_LETTERS = Buffer.from('clrst');
 /** A connector's or task's config, and the session key of Java workers. */

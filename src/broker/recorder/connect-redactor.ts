@@ -9,11 +9,9 @@ import {
   ApiKey,
   HEADER_PREFIX_BYTES,
   requestHeaderVersion,
-  responseHeaderVersion,
 } from '../../protocol/api-keys.ts';
 import { ConfigResourceType } from '../../protocol/config/resource-type.ts';
-import { fetch } from '../../protocol/generated/fetch.ts';
-import { readRequestHeader, readResponseHeader } from '../../protocol/generated/headers.ts';
+import { readRequestHeader } from '../../protocol/generated/headers.ts';
 import { readProduceRequest } from '../../protocol/generated/produce.ts';
 import { ProtocolError } from '../../protocol/protocol-error.ts';
 import { batchSizeBytes, HEADER_SIZE_BYTES } from '../../protocol/records/record-batch.ts';
@@ -22,6 +20,7 @@ import { configsOf } from '../core/metadata/image.ts';
 import type { Disk, FileHandle } from '../log/disk.ts';
 import type { NodeView } from '../node/node-view.ts';
 import type { AwaitedReply } from '../peers/peer-connection.ts';
+import { readFetchedTopics } from '../peers/redact-responses.ts';
 import { findConnectContent, overwriteSecrets } from './connect-records.ts';
 
 type Node = Pick<NodeView, 'config' | 'image'>;
@@ -61,8 +60,7 @@ export class ConnectRedactor {
   redactResponse(frame: Buffer, { role, apiKey, apiVersion }: AwaitedReply, node: Node): Buffer {
     if (role === 'controller' || apiKey !== ApiKey.Fetch) return frame;
     return this.redactFrame(frame, node, (reader, visit) => {
-      readResponseHeader(reader, responseHeaderVersion(apiKey, apiVersion));
-      for (const { topic: name, topicId, partitions } of fetch.read(reader, apiVersion).responses) {
+      for (const { topic: name, topicId, partitions } of readFetchedTopics(reader, apiVersion)) {
         for (const { records } of partitions) visit({ name, topicId }, records);
       }
     });

@@ -1,7 +1,8 @@
 /**
  * Tells a parent process which activity, such as a connector, is running in its child, so that the parent can attribute a
  * crash of any kind. An activity comprises every callback that its code has caused. At each change, the child writes the
- * activity's name and the memory in use to a pipe, before the code runs. That costs a system call, so a child traces only after a crash.
+ * activity's name and the memory in use to a pipe, before the code runs. That costs system calls, so a child traces only
+ * after a crash.
  */
 import { createHook, executionAsyncResource } from 'node:async_hooks';
 import { writeSync } from 'node:fs';
