@@ -103,3 +103,6 @@ export const OTHER_CONFIG_RECORDS: Record<number, object[]> = {
   // The patch was rejected.
   303: [],
 };
+
+/** The settings that Odradek's FileStreamSource has beyond Kafka's. */
+export const OWN_SETTINGS = ['charset', 'behavior.on.invalid.bytes'];

@@ -9,7 +9,7 @@ import { causesRootFirst } from '../../../../src/base/text/stack-trace.ts';
 import { startTestBroker, type TestBroker } from '../../../../src/testing/index.ts';
 import { CURRENT_KAFKA } from '../../../support/kafka-releases.js';
 import { temporaryDirectory } from '../../../support/temporary-directory.js';
-import { OTHER_CONFIG_RECORDS, REJECTIONS, VALIDATION_ERRORS } from './rest-differences.ts';
+import { OTHER_CONFIG_RECORDS, OWN_SETTINGS, REJECTIONS, VALIDATION_ERRORS } from './rest-differences.ts';
 import { type Json, POLL_OPTIONS, startWorker, type TestWorker } from './test-worker.ts';
 
 it('responds to every route like the Java worker, and writes the same records', async () => {
@@ -233,10 +233,13 @@ function comparableBody(path: string, json: Json): Json {
       [json.root, json['org.apache.kafka.connect.file.FileStreamSinkTask']],
       ['last_modified'],
     );
+  const isKafkas = (setting: Json) => !OWN_SETTINGS.includes((setting.value ?? setting).name);
+  if (path.startsWith('/connector-plugins/') && Array.isArray(json))
+    return mask(json.filter(isKafkas), ['documentation']);
   if (json?.configs === undefined)
     return mask(json, ['commit', 'kafka_cluster_id', 'documentation', 'last_modified']);
   // Java lists the settings of a converter, and their groups, in the order of a hash map.
-  const configs = json.configs.map(({ definition, value }: Json) => {
+  const configs = json.configs.filter(isKafkas).map(({ definition, value }: Json) => {
     const recommended = value.recommended_values.filter(
       (name: string) => definition.type !== 'CLASS' || isApache(name),
     );
