@@ -43,7 +43,10 @@ export function redactResponse(
 }
 
 /** Decodes a whole Fetch response frame. The records are views of the frame. */
-export function readFetchedTopics(reader: WireReader, apiVersion: number): FetchResponse['responses'] {
+export function readFetchedTopics(
+  reader: WireReader,
+  apiVersion: number,
+): FetchResponse['responses'] {
   readResponseHeader(reader, responseHeaderVersion(ApiKey.Fetch, apiVersion));
   return fetch.read(reader, apiVersion).responses;
 }

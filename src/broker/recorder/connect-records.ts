@@ -18,7 +18,8 @@ import { decompressedBytesMaxFor, RecordCursor } from '../../protocol/records/re
 
 /** The keys of the config topic that applications use too, so that the value must decide. */
 const COMMON_KEYS = 'connector-|task-|commit-|session-key$';
-const OWN_KEYS = 'target-state-|restart-connector-|tasks-fencing-|logger-cluster-|status-(?:connector|task|topic)-';
+const OWN_KEYS =
+  'target-state-|restart-connector-|tasks-fencing-|logger-cluster-|status-(?:connector|task|topic)-';
 const CONNECT_KEY = new RegExp(`^(?:(${COMMON_KEYS})|${OWN_KEYS})`);
 /** The first letters of those keys, which rule out most other records without a conversion to text. */
 const FIRST_LETTERS = Buffer.from('clrst');

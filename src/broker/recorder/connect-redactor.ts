@@ -5,11 +5,7 @@
  */
 import { mapBuffers } from '../../base/bytes/map-buffers.ts';
 import { messageOf } from '../../base/error-message.ts';
-import {
-  ApiKey,
-  HEADER_PREFIX_BYTES,
-  requestHeaderVersion,
-} from '../../protocol/api-keys.ts';
+import { ApiKey, HEADER_PREFIX_BYTES, requestHeaderVersion } from '../../protocol/api-keys.ts';
 import { ConfigResourceType } from '../../protocol/config/resource-type.ts';
 import { readRequestHeader } from '../../protocol/generated/headers.ts';
 import { readProduceRequest } from '../../protocol/generated/produce.ts';

@@ -9,7 +9,12 @@ import { causesRootFirst } from '../../../../src/base/text/stack-trace.ts';
 import { startTestBroker, type TestBroker } from '../../../../src/testing/index.ts';
 import { CURRENT_KAFKA } from '../../../support/kafka-releases.js';
 import { temporaryDirectory } from '../../../support/temporary-directory.js';
-import { OTHER_CONFIG_RECORDS, OWN_SETTINGS, REJECTIONS, VALIDATION_ERRORS } from './rest-differences.ts';
+import {
+  OTHER_CONFIG_RECORDS,
+  OWN_SETTINGS,
+  REJECTIONS,
+  VALIDATION_ERRORS,
+} from './rest-differences.ts';
 import { type Json, POLL_OPTIONS, startWorker, type TestWorker } from './test-worker.ts';
 
 it('responds to every route like the Java worker, and writes the same records', async () => {
