@@ -30,7 +30,7 @@ import {
   UnreachableError,
 } from './kafka-error.ts';
 import { apiVersionsRequest } from './request-builders.ts';
-import { RETRIES_MAX, RETRY_BACKOFF_MS, retry } from './retries.ts';
+import { CREATION_BACKOFFS_MS, retry, TOPIC_BACKOFFS_MS } from './retries.ts';
 import type { SecureConnections } from './secure-connections.ts';
 
 /** CoordinatorType of Apache Kafka. */
@@ -307,6 +307,16 @@ export class Client {
     return this.awaitTopic(name, true, errorCodeOf);
   }
 
+  /** Like `fetchMetadata` with auto-creation, but gives the broker a moment to create the missing topics. */
+  async fetchCreatedMetadata(names: readonly string[]): Promise<MetadataResponse> {
+    for (const backoffMs of CREATION_BACKOFFS_MS) {
+      const response = await this.fetchMetadata(names, true);
+      if (!response.topics.some(({ errorCode }) => isRetriable(errorCode))) return response;
+      await sleep(backoffMs);
+    }
+    return this.fetchMetadata(names, true);
+  }
+
   /** Differs from `retry`: a missing topic fails at once unless it is being created, and so does a failed request. */
   private async awaitTopic(
     name: string,
@@ -314,7 +324,7 @@ export class Client {
     errorOf: ErrorOfTopic,
   ): Promise<MetadataResponseTopic> {
     let errorCode: number = ErrorCode.NONE;
-    for (let i = 0; i < RETRIES_MAX; i++) {
+    for (const backoffMs of TOPIC_BACKOFFS_MS) {
       const response = await this.fetchMetadata([name], allowAutoTopicCreation);
       const topic = response.topics[0]!;
       errorCode = errorOf(topic);
@@ -322,7 +332,7 @@ export class Client {
       const isMissing = errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
       if (isMissing && !allowAutoTopicCreation) throw new MissingTopicError(name);
       if (!isRetriable(errorCode)) break;
-      await sleep(RETRY_BACKOFF_MS);
+      await sleep(backoffMs);
     }
     throw responseError(`topic ${name}`, errorCode, null);
   }

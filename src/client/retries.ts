@@ -8,7 +8,13 @@ const RETRY_MS = 30_000;
 /** `retry.backoff.ms` of Kafka's clients. */
 export const RETRY_BACKOFF_MS = 100;
 /** The number of attempts for a request whose response has a retriable error code. */
-export const RETRIES_MAX = 20;
+const RETRIES_MAX = 20;
+/** A broker reports a topic as missing to the request that creates it, and usually has it a few milliseconds later. */
+export const CREATION_BACKOFFS_MS: readonly number[] = [1, 4, 15, 40];
+export const TOPIC_BACKOFFS_MS: readonly number[] = [
+  ...CREATION_BACKOFFS_MS,
+  ...Array<number>(RETRIES_MAX).fill(RETRY_BACKOFF_MS),
+];
 
 type Closable = { readonly isOpen: boolean };
 

@@ -1,4 +1,5 @@
-/** The defaults that make a local broker detect failures sooner than Apache Kafka does. Strict mode uses none of them. */
+/** The defaults that make a local broker more convenient than Apache Kafka. Strict mode uses none of them. */
+import { differsIn, modeOf, STRICT_CONFIG } from '../protocol/config/strict-mode.ts';
 
 /** Nodes on one host have no network delays, so they can detect failures quickly. */
 export const SHORT_CLUSTER_TIMEOUTS: readonly (readonly [string, string])[] = [
@@ -9,11 +10,18 @@ export const SHORT_CLUSTER_TIMEOUTS: readonly (readonly [string, string])[] = [
   ['broker.session.timeout.ms', '3000'],
 ];
 
-export const QUICK_RESTART_CONFIG = 'odradek.group.quick.restart';
+/** Returns the defaults of a developer's own broker: quick restarts of consumers, and immediate auto-creation of topics. */
+export function developerDefaults(given: ReadonlyMap<string, string>): Map<string, string> {
+  if (!differsIn(modeOf(given), 'quickRestart')) return new Map();
+  return new Map([
+    ['odradek.group.quick.restart', 'true'],
+    [STRICT_CONFIG, 'false'],
+  ]);
+}
 
 /**
- * Returns whether `odradek start` with these flags turns on `QUICK_RESTART_CONFIG` by default. It does so only on a
- * developer's machine, because tests and deployments must see Apache Kafka's session timeouts.
+ * Returns whether `odradek start` with these flags gets the `developerDefaults`. It does so only on a developer's
+ * machine, because tests and deployments must see Apache Kafka's responses and session timeouts.
  */
 export function wantsQuickRestart(
   flags: { readonly [flag: string]: unknown },

@@ -16,13 +16,12 @@ import {
   type SecurityProtocolName,
 } from '../protocol/config/endpoints.ts';
 import {
-  differsIn,
-  modeOf,
   SHORT_WAITS_CONFIG,
   STRICT_CONFIG,
+  ZOOKEEPER_CONFIG,
 } from '../protocol/config/strict-mode.ts';
 import { KAFKA_VERSION_CONFIG } from '../protocol/kafka-release.ts';
-import { QUICK_RESTART_CONFIG } from './development-defaults.ts';
+import { developerDefaults } from './development-defaults.ts';
 import { addDockerListener, checkNoOwnListeners, type DockerAddress } from './docker-listener.ts';
 import { jaasFileProperties } from './jaas-file.ts';
 import { shortWaitConfigs, type Wait, wantsEarlyFetchResponse } from './short-waits.ts';
@@ -35,11 +34,11 @@ export type NodeOptions = ConfigSources & {
   readonly defaultPort?: number | undefined;
   readonly dataDir?: string | undefined;
   readonly memory?: boolean | undefined;
-  /** Sets `odradek.strict`. */
+  /** True sets `odradek.strict`. False is the same as no value. */
   readonly strict?: boolean | undefined;
   /** The default of `odradek.short.waits`. */
   readonly shortWaits?: boolean | undefined;
-  /** Turns `odradek.group.quick.restart` on, unless the configs set it, are strict, or describe a complete node. */
+  /** Adds the `developerDefaults`, unless the configs describe a complete node. */
   readonly quickRestart?: boolean | undefined;
   /** Whether the node runs under `--container`. */
   readonly isContainer?: boolean | undefined;
@@ -115,6 +114,7 @@ export function nodeProperties(options: NodeOptions): Map<string, string> {
   if (!isComplete) {
     properties.set('log.dirs', DEFAULT_DATA_DIR);
     if (given.has('broker.id')) properties.delete('node.id');
+    if (given.has('zookeeper.connect')) properties.set(ZOOKEEPER_CONFIG, 'true');
     // Keep only `zookeeper.connect`, so that a ZooKeeper-era file causes one warning instead of one per setting.
     for (const key of given.keys()) {
       if (key.startsWith('zookeeper.') && key !== 'zookeeper.connect') given.delete(key);
@@ -169,15 +169,12 @@ export function userProperties(options: NodeOptions): Map<string, string> {
   const inFile = configFile === undefined ? [] : readUserProperties(configFile);
   const said = [inFile, propertiesFromEnvironment(environment), overrides];
   const given = resolveProviders(new Map(said.flatMap((source) => [...source])), options);
-  if (options.strict !== undefined) given.set(STRICT_CONFIG, String(options.strict));
+  if (options.strict === true) given.set(STRICT_CONFIG, 'true');
   if (options.shortWaits !== undefined && !given.has(SHORT_WAITS_CONFIG))
     given.set(SHORT_WAITS_CONFIG, String(options.shortWaits));
   if (options.kafkaVersion !== undefined) given.set(KAFKA_VERSION_CONFIG, options.kafkaVersion);
-  const isDecided =
-    given.has(QUICK_RESTART_CONFIG) ||
-    given.has('process.roles') ||
-    !differsIn(modeOf(given), 'quickRestart');
-  if (options.quickRestart === true && !isDecided) given.set(QUICK_RESTART_CONFIG, 'true');
+  if (options.quickRestart === true && !given.has('process.roles'))
+    for (const [key, value] of developerDefaults(given)) if (!given.has(key)) given.set(key, value);
   if (options.docker !== undefined) checkNoOwnListeners(given);
   applyTier(given, options.tier, environment);
   const key = 'odradek.admin.listener';

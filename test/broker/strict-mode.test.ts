@@ -1,4 +1,4 @@
-/** Each difference from Apache Kafka that `odradek.strict` removes, with the behaviour of both modes. */
+/** Each difference from Apache Kafka that `odradek.strict` removes, and the refusals that no mode does. */
 import { describe, expect, it } from 'vitest';
 import { ConfigResourceType } from '../../src/protocol/config/resource-type.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
@@ -9,8 +9,8 @@ import { createSimTopic } from '../support/create-topic.ts';
 
 const { NONE } = ErrorCode;
 
-describe.each([true, false])('with odradek.strict=%s', (isStrict) => {
-  const mode = { 'odradek.strict': String(isStrict) };
+describe.each([true, false, null])('with odradek.strict=%s', (isStrict) => {
+  const mode = isStrict === null ? {} : { 'odradek.strict': String(isStrict) };
   const findCoordinator = (sim: SimBroker, keyType = 0) =>
     sim.requestOnce('FindCoordinator', 6, { keyType, coordinatorKeys: ['g'] }).coordinators[0]!
       .errorCode;
@@ -24,11 +24,11 @@ describe.each([true, false])('with odradek.strict=%s', (isStrict) => {
     return sim;
   }
 
-  it('only strict mode reports an auto-created topic as unknown at first', () => {
+  it('only the value false returns an auto-created topic at once', () => {
     const sim = new SimBroker({ properties: mode });
     const request = { topics: [{ name: 'new' }], allowAutoTopicCreation: true };
     const ask = () => sim.requestOnce('Metadata', 12, request).topics[0]!.errorCode;
-    expect(ask()).toBe(isStrict ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : NONE);
+    expect(ask()).toBe(isStrict === false ? NONE : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     sim.runFor(100);
     expect(ask()).toBe(NONE);
   });
@@ -47,7 +47,7 @@ describe.each([true, false])('with odradek.strict=%s', (isStrict) => {
     expect(findCoordinator(sim, 1)).toBe(isStrict ? ErrorCode.COORDINATOR_NOT_AVAILABLE : NONE);
   });
 
-  it('only strict mode rejects all partitions if one has no record batch', () => {
+  it('the broker rejects all partitions if one has no record batch', () => {
     const partitionData = [
       { index: 0, records: batchOf(['valid']) },
       { index: 1, records: Buffer.alloc(100) },
@@ -55,12 +55,12 @@ describe.each([true, false])('with odradek.strict=%s', (isStrict) => {
     const request = { acks: -1, timeoutMs: 1000, topicData: [{ name: 't', partitionData }] };
     const { responses } = started().requestOnce('Produce', PRODUCE_BY_NAME, request);
     expect(responses[0]!.partitionResponses.map(({ errorCode }) => errorCode)).toEqual([
-      isStrict ? ErrorCode.CORRUPT_MESSAGE : NONE,
+      ErrorCode.CORRUPT_MESSAGE,
       ErrorCode.CORRUPT_MESSAGE,
     ]);
   });
 
-  it('only strict mode rejects a request whose transactional batches have different epochs', () => {
+  it('the broker rejects a request whose transactional batches have different epochs', () => {
     const sim = started({
       'transaction.state.log.replication.factor': '1',
       'transaction.state.log.min.isr': '1',
@@ -81,11 +81,11 @@ describe.each([true, false])('with odradek.strict=%s', (isStrict) => {
     const request = { transactionalId: 'x', acks: -1, timeoutMs: 1000, topicData };
     const { responses } = sim.requestOnce('Produce', PRODUCE_BY_NAME, request);
     expect(responses[0]!.partitionResponses[1]!.errorCode).toBe(
-      isStrict ? ErrorCode.INVALID_PRODUCER_ID_MAPPING : NONE,
+      ErrorCode.INVALID_PRODUCER_ID_MAPPING,
     );
   });
 
-  it('only strict mode fails a search by time at a compressed record above a lowered limit', () => {
+  it('the broker fails a search by time at a compressed record above a lowered limit', () => {
     const sim = started();
     produce(sim, sim.connect(), 't', 0, batchOf(['x'.repeat(400)], { compressionType: 1 }));
     const configs = [{ name: 'max.decompressed.message.bytes', value: '300' }];
@@ -94,30 +94,39 @@ describe.each([true, false])('with odradek.strict=%s', (isStrict) => {
     sim.runFor(100);
     const topics = [{ name: 't', partitions: [{ partitionIndex: 0, timestamp: 0 }] }];
     const listed = sim.requestOnce('ListOffsets', 7, { replicaId: -1, topics });
-    expect(listed.topics[0]!.partitions[0]).toMatchObject(
-      isStrict ? { errorCode: ErrorCode.INVALID_RECORD } : { errorCode: NONE, offset: 0 },
-    );
+    expect(listed.topics[0]!.partitions[0]).toMatchObject({ errorCode: ErrorCode.INVALID_RECORD });
   });
 
-  it('only strict mode refuses DeleteRecords without a cleanup policy, as Kafka 3 does', () => {
-    const sim = new SimBroker({ properties: { ...mode, 'odradek.kafka.version': '3.9' } });
-    createSimTopic(sim, sim.connect(), 't', 1, { 'cleanup.policy': '' });
-    const topics = [{ name: 't', partitions: [{ partitionIndex: 0, offset: 0 }] }];
-    const deleted = sim.requestOnce('DeleteRecords', 2, { topics, timeoutMs: 1000 });
-    expect(deleted.topics[0]!.partitions[0]!.errorCode).toBe(
-      isStrict ? ErrorCode.POLICY_VIOLATION : NONE,
-    );
-  });
+  describe.each([false, true])(
+    'as Kafka 3, with the later topic configs of Redpanda: %s',
+    (isLater) => {
+      const properties = {
+        ...mode,
+        'odradek.kafka.version': '3.9',
+        'odradek.later.topic.configs': String(isLater),
+      };
 
-  it('only strict mode refuses an old Fetch of a topic with zstd, as Kafka 3 does', () => {
-    const sim = new SimBroker({ properties: { ...mode, 'odradek.kafka.version': '3.9' } });
-    createSimTopic(sim, sim.connect(), 't', 1, { 'compression.type': 'zstd' });
-    const errorOf = (version: number) =>
-      sim.requestOnce('Fetch', version, fetchRequest('t', 0, 0)).responses[0]!.partitions[0]!
-        .errorCode;
-    expect(errorOf(9)).toBe(isStrict ? ErrorCode.UNSUPPORTED_COMPRESSION_TYPE : NONE);
-    expect(errorOf(10)).toBe(NONE);
-  });
+      it('only Kafka 3 refuses DeleteRecords without a cleanup policy', () => {
+        const sim = new SimBroker({ properties });
+        createSimTopic(sim, sim.connect(), 't', 1, { 'cleanup.policy': '' });
+        const topics = [{ name: 't', partitions: [{ partitionIndex: 0, offset: 0 }] }];
+        const deleted = sim.requestOnce('DeleteRecords', 2, { topics, timeoutMs: 1000 });
+        expect(deleted.topics[0]!.partitions[0]!.errorCode).toBe(
+          isLater ? NONE : ErrorCode.POLICY_VIOLATION,
+        );
+      });
+
+      it('only Kafka 3 refuses an old Fetch of a topic with zstd', () => {
+        const sim = new SimBroker({ properties });
+        createSimTopic(sim, sim.connect(), 't', 1, { 'compression.type': 'zstd' });
+        const errorOf = (version: number) =>
+          sim.requestOnce('Fetch', version, fetchRequest('t', 0, 0)).responses[0]!.partitions[0]!
+            .errorCode;
+        expect(errorOf(9)).toBe(isLater ? NONE : ErrorCode.UNSUPPORTED_COMPRESSION_TYPE);
+        expect(errorOf(10)).toBe(NONE);
+      });
+    },
+  );
 
   it('only strict mode lets a new share group wait a whole heartbeat interval', () => {
     const request = { groupId: 'g', memberId: 'a', memberEpoch: 0, subscribedTopicNames: ['t'] };
@@ -147,28 +156,28 @@ describe.each([true, false])('with odradek.strict=%s', (isStrict) => {
       resources: [{ resourceType, resourceName, configs: [config] }],
     }).responses[0]!.errorCode;
 
-  it('only strict mode refuses APPEND to the list of a client-metrics subscription', () => {
+  it('the broker refuses APPEND to the list of a client-metrics subscription', () => {
     const append = { name: 'metrics', configOperation: 2, value: 'a' };
     expect(alter(started(), ConfigResourceType.CLIENT_METRICS, 'm', append)).toBe(
-      isStrict ? ErrorCode.INVALID_CONFIG : NONE,
+      ErrorCode.INVALID_CONFIG,
     );
   });
 
-  it('only strict mode validates the values that a topic inherits', () => {
+  it('the broker validates the values that a topic inherits', () => {
     const change = { name: 'retention.ms', value: '1000' };
     const withFlushInterval = (value: string) =>
       alter(started({ 'log.flush.interval.ms': value }), ConfigResourceType.TOPIC, 't', change);
-    expect(withFlushInterval('-1')).toBe(isStrict ? ErrorCode.INVALID_CONFIG : NONE);
+    expect(withFlushInterval('-1')).toBe(ErrorCode.INVALID_CONFIG);
     expect(withFlushInterval('1000')).toBe(NONE);
   });
 
-  it('only strict mode refuses to disable an unknown feature', () => {
+  it('the broker refuses to disable an unknown feature', () => {
     const sim = started();
     const disable = (feature: string) =>
       sim.requestOnce('UpdateFeatures', 2, {
         featureUpdates: [{ feature, maxVersionLevel: 0, upgradeType: 2 }],
       }).errorCode;
-    expect(disable('no.such')).toBe(isStrict ? ErrorCode.INVALID_UPDATE_VERSION : NONE);
+    expect(disable('no.such')).toBe(ErrorCode.INVALID_UPDATE_VERSION);
     expect(disable('share.version')).toBe(NONE);
   });
 

@@ -17,7 +17,7 @@ const { programs, kafkaAt, send, subscribed, consume } = createRequire(import.me
 
 type Options = NonNullable<Parameters<typeof startTestBroker>[0]>;
 
-const STRICT: Options = { strict: true, shortWaits: true };
+const IMMEDIATE: Options = { config: { 'odradek.auto.create.immediate': true } };
 const ORDERS: Options = { topics: { orders: {} } };
 const SKIPPED =
   'group billing (client shop) started at the end of orders-0 and skipped offsets 0 to 1, which were written during ' +
@@ -42,11 +42,32 @@ async function causesOf(name: string, options: Options = {}): Promise<string[]> 
 }
 
 it('names the error of a subscriber, although a producer with its client id has since used the topic', async () => {
-  expect(await causesOf('failedSubscriberThenProducer', STRICT)).toEqual([
-    'client shop requested topic orders, which did not exist: create the topic first, for example with the option "topics"',
+  expect(await causesOf('failedSubscriberThenProducer')).toEqual([
+    'client shop requested topic orders, which did not exist: create the topic first, for example with the option "topics". ' +
+      'For a suite that was written for ZooKeeper or Redpanda, set odradek.auto.create.immediate=true in the option "config"',
   ]);
-  expect(await causesOf('failedSubscriberThenProducer', { ...STRICT, ...ORDERS })).toEqual([]);
+  for (const advised of [ORDERS, IMMEDIATE])
+    expect(await causesOf('failedSubscriberThenProducer', advised)).toEqual([]);
 });
+
+it.each<[string, Options, object, boolean]>([
+  ['the request has created the topic', {}, {}, true],
+  ['the broker creates no topics', { config: { 'auto.create.topics.enable': false } }, {}, false],
+  ['the client creates no topics', {}, { allowAutoTopicCreation: false }, false],
+])(
+  'a failed wait names immediate creation only if it helps: %s',
+  async (_, options, own, helps) => {
+    const kafka = await start({ ...options, topics: { bills: {} } });
+    const consumer = kafkaAt(kafka.bootstrapServers).consumer({ groupId: 'billing', ...own });
+    await consumer.connect();
+    await expect(consumer.subscribe({ topic: 'orders' })).rejects.toThrow('does not host');
+    await consumer.disconnect();
+    await kafka.createTopic('orders').catch(() => {});
+    const { message } = await kafka.records('bills', { count: 1, timeoutMs: 1 }).catch((it) => it);
+    expect(message).toContain('requested topic orders');
+    expect(message.includes('odradek.auto.create.immediate=true')).toBe(helps);
+  },
+);
 
 it.each([
   [
@@ -82,6 +103,7 @@ it.each([
       message: null,
       isRetriedHere: true,
       isOfConsumer: false,
+      mayCreateTopics: false,
       wallMs: 0,
     });
     const causes = possibleCauses({
@@ -112,6 +134,7 @@ it.each([
     message: null,
     isRetriedHere: false,
     isOfConsumer: true,
+    mayCreateTopics: false,
     wallMs: 0,
   });
   hints.add({ ...sender, kind: 'success', connection: '2', principal, apiKey, topics: ['orders'] });
@@ -153,10 +176,10 @@ it('names a late second member, and none with the advised config', async () => {
 });
 
 it.each<[string, Options]>([
-  ['sendFirst', STRICT],
-  ['handledErrors', STRICT],
-  ['waitForDeletion', STRICT],
-  ['subscribeFirst', {}],
+  ['sendFirst', {}],
+  ['handledErrors', {}],
+  ['waitForDeletion', {}],
+  ['subscribeFirst', IMMEDIATE],
   ['wonRace', ORDERS],
   ['twoGroups', ORDERS],
   ['successiveMembers', ORDERS],

@@ -19,10 +19,9 @@ import {
 import { announceStartupCompiled } from '../../platform/process/code-cache-channels.ts';
 import { exitIfOutputIsStuck } from '../../platform/process/non-blocking-output.ts';
 import { LazyPinoLogger } from '../../platform/process/pino-logger.ts';
-import { differsIn, modeOf } from '../../protocol/config/strict-mode.ts';
 import { tellParent } from '../../start/children/spawn-start.ts';
 import { findLogDirs, linkNotFollowed } from '../../start/delete-data.ts';
-import { QUICK_RESTART_CONFIG } from '../../start/development-defaults.ts';
+import { developerDefaults } from '../../start/development-defaults.ts';
 import { readNodeConfig } from '../../start/node-config.ts';
 import { TOOL_SYNTAX } from '../rpk/tool-syntax.ts';
 import type { Announcer } from '../start/announce.ts';
@@ -59,11 +58,7 @@ export async function startCompose(options: OptionValues, announce: Announcer): 
     dockerCommand: upCommand(choice, 'odradek'),
     ...storageOf(options, project),
     overrides,
-    defaults: new Map(
-      options['quickRestart'] && differsIn(modeOf(overrides), 'quickRestart')
-        ? [[QUICK_RESTART_CONFIG, 'true']]
-        : [],
-    ),
+    defaults: options['quickRestart'] ? developerDefaults(overrides) : new Map(),
     testing: options['testing'] && {
       host: new (await import('../../testing/host/broker-host.ts')).BrokerHost(),
     },

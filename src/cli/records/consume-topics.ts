@@ -68,7 +68,7 @@ export class ConsumeTopics {
   /** Asks the broker to create the missing topics, and returns whether all exist. */
   async create(): Promise<boolean> {
     const names = await selectTopics(this.client, this.selection);
-    const { topics } = await this.client.fetchMetadata(names, true);
+    const { topics } = await this.client.fetchCreatedMetadata(names);
     this.topics = topics.filter(({ errorCode }) => errorCode === ErrorCode.NONE);
     return names.length > 0 && this.topics.length === names.length;
   }

@@ -115,7 +115,9 @@ class ShareConsumeLoop {
     while (!this.isStopped) {
       this.topics = await selectTopics(this.client, selection);
       this.nextRefreshAtMs = nowMs() + REFRESH_INTERVAL_MS;
-      const { topics } = await this.client.fetchMetadata(this.topics, waitsForTopics);
+      const { topics } = await (waitsForTopics
+        ? this.client.fetchCreatedMetadata(this.topics)
+        : this.client.fetchMetadata(this.topics));
       const missing = topics.find(({ errorCode }) => errorCode !== ErrorCode.NONE);
       if (this.topics.length > 0 && missing === undefined) return;
       if (!waitsForTopics) {

@@ -1,13 +1,8 @@
-/** Collects the client events of all brokers of a run, and returns the notes that `odradek run` prints after the command. */
+/** Collects the client events of all brokers of a run, and returns the note that `odradek run` prints after a failure. */
 import { RecentItems } from '../../base/collections/recent-items.ts';
 import { type HintFindings, Hints } from '../../broker/core/hints/hints.ts';
-import {
-  causeLines,
-  lenientFindings,
-  possibleCauses,
-} from '../../broker/core/hints/possible-causes.ts';
-import { type Advice, type Finding, renderFinding } from '../../broker/core/why/finding.ts';
-import { numberText } from '../../broker/core/why/formatting.ts';
+import { causeLines, possibleCauses } from '../../broker/core/hints/possible-causes.ts';
+import type { Advice } from '../../broker/core/why/finding.ts';
 import type { ClusterFacts } from '../../broker/core/why/node-facts.ts';
 import type { PublishedEvent } from '../../broker/runtime/client-event-channel.ts';
 import type { RunOptions } from './run-broker.ts';
@@ -17,7 +12,6 @@ const WAITING_EVENTS = 1000;
 /** A Testcontainers suite may start a cluster for each test. Of older ones, only the findings are kept. */
 const CLUSTERS_MAX = 20;
 const FINDINGS_MAX = 1000;
-const LENIENT_LINES_MAX = 3;
 /** A part of a name that is new in every run: a UUID, a timestamp, or a random word of letters and digits. */
 const GENERATED_PART = /\d{6}|(?=[a-f]*\d)[\da-f]{8}|\d[a-z]+\d+[a-z]|[a-z]\d+[a-z]+\d/i;
 const TOPIC_NAME = /^[\w.-]{1,249}$/;
@@ -41,7 +35,6 @@ export class RunHints {
           ? `with --topic ${topic}`
           : null,
       setConfig: (name, value) => `add --override ${name}=${value}`,
-      useStrictMode: () => 'add --strict --short-waits',
     };
   }
 
@@ -49,13 +42,8 @@ export class RunHints {
     if (this.waiting.push(event) >= 2 * WAITING_EVENTS) this.apply(WAITING_EVENTS);
   }
 
-  successNotes(): string[] {
-    const lines = this.latestLines(lenientFindings(this.findings(null), false), LENIENT_LINES_MAX);
-    return listNotes('the command passed, but may fail on Apache Kafka', lines);
-  }
-
   /** `facts` is the state of the run's own broker, or null if it could not be asked. */
-  failureNotes(facts: ClusterFacts | null): string[] {
+  failureNote(facts: ClusterFacts | null): string | null {
     const { hasOwnClusters, includesAudit } = this;
     const hints = this.findings(hasOwnClusters ? null : facts);
     const causes = possibleCauses({
@@ -64,21 +52,10 @@ export class RunHints {
       includesAudit,
       isOfOtherCluster: hasOwnClusters,
     });
-    return [
-      ...listNotes('the command failed. Possible causes', causeLines(causes, this.advice)),
-      ...this.latestLines(lenientFindings(hints, true), 1).map(
-        (line) => `odradek: the command may also fail on Apache Kafka: ${line}`,
-      ),
-    ];
-  }
-
-  /** Returns a line for each of the latest findings. The last line counts the others. */
-  private latestLines(findings: readonly Finding[], count: number): string[] {
-    const lines = findings.slice(-count).map((it) => renderFinding(it, this.advice));
-    const omittedCount = findings.length - lines.length;
-    if (omittedCount > 0)
-      lines.push(`${lines.pop()} (and ${numberText(omittedCount)} more like this)`);
-    return lines;
+    const lines = causeLines(causes, this.advice);
+    return lines.length === 0
+      ? null
+      : ['odradek: the command failed. Possible causes:', ...lines].join('\n  ');
   }
 
   private findings(facts: ClusterFacts | null): HintFindings {
@@ -97,10 +74,6 @@ export class RunHints {
   }
 }
 
-function listNotes(title: string, lines: readonly string[]): string[] {
-  return lines.length === 0 ? [] : [[`odradek: ${title}:`, ...lines].join('\n  ')];
-}
-
 function merge(earlier: HintFindings, later: HintFindings): HintFindings {
   const both = <Item>(first: readonly Item[], second: readonly Item[]): Item[] => [
     ...first.slice(-FINDINGS_MAX),
@@ -108,7 +81,6 @@ function merge(earlier: HintFindings, later: HintFindings): HintFindings {
   ];
   return {
     ...later,
-    lenientCalls: both(earlier.lenientCalls, later.lenientCalls),
     errors: both(earlier.errors, later.errors),
     skips: both(earlier.skips, later.skips),
     lateMembers: both(earlier.lateMembers, later.lateMembers),

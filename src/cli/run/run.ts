@@ -55,8 +55,8 @@ export async function runWithBroker(
     hasFailed && !hasDied ? await diagnose(started.connection) : {};
   // The broker's last events have arrived once it has exited.
   await broker.stop();
-  if (hasFailed) for (const note of hints.failureNotes(facts ?? null)) printNote(note);
-  else if (status === 0) for (const note of hints.successNotes()) printNote(note);
+  const causes = hasFailed ? hints.failureNote(facts ?? null) : null;
+  if (causes !== null) printNote(causes);
   if (problem !== undefined)
     printNote(
       `odradek: some causes may be missing, because the broker's state is unknown: ${problem}`,

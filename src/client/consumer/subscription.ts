@@ -36,14 +36,16 @@ export class Subscription {
     const { topics } = this;
     const { allowAutoTopicCreation = false, metadataMaxAgeMs = REFRESH_INTERVAL_MS } = this.options;
     const isPattern = typeof topics === 'function';
-    const metadata = await this.client.fetchMetadata(
-      isPattern ? null : topics,
-      allowAutoTopicCreation,
-    );
+    const isFirst = this.fingerprint === null;
+    const metadata = await (allowAutoTopicCreation && !isPattern && isFirst
+      ? this.client.fetchCreatedMetadata(topics)
+      : this.client.fetchMetadata(isPattern ? null : topics, allowAutoTopicCreation));
     const found = metadata.topics.filter(({ name, isInternal, partitions }) => {
       return partitions.length > 0 && (!isPattern || (!isInternal && topics(name!)));
     });
-    const intervalMs = found.length === 0 ? EMPTY_REFRESH_INTERVAL_MS : Infinity;
+    const isCreating =
+      allowAutoTopicCreation && !isPattern && found.length < metadata.topics.length;
+    const intervalMs = found.length === 0 || isCreating ? EMPTY_REFRESH_INTERVAL_MS : Infinity;
     this.nextRefreshAtMs = nowMs() + Math.min(intervalMs, metadataMaxAgeMs);
     const fingerprint = found
       .map(({ name, partitions }) => `${name}:${partitions.length}`)

@@ -14,6 +14,7 @@ import {
   propertiesFromEnvironment,
   variableOf,
 } from '../../platform/config/environment.ts';
+import { ZOOKEEPER_CONFIG } from '../../protocol/config/strict-mode.ts';
 import { isLoopback } from '../../services/client-listener.ts';
 import { findAccessConfig } from './access-control.ts';
 import {
@@ -144,6 +145,8 @@ export function containerOptions(input: ContainerInput, files: ContainerFiles): 
   if (clusterId) properties.set(CLUSTER_ID, uuidText(clusterId));
   for (const setting of settings) if (!isVariable(setting)) properties.set(...setting);
   if (input.knowsPeers) properties.delete('zookeeper.connect');
+  if (properties.has('zookeeper.connect') && !properties.has(ZOOKEEPER_CONFIG))
+    properties.set(ZOOKEEPER_CONFIG, 'true');
   completeNode(properties, { ...input, environment: given }, files);
   if (asksForTls(properties)) addSecrets(properties, variables, files);
   const ofBitnami =

@@ -101,6 +101,8 @@ export function redpandaOptions(
     ['listener.security.protocol.map', listeners.map(({ name }) => `${name}:PLAINTEXT`).join(',')],
     ['inter.broker.listener.name', listeners[0]!.name],
     ['odradek.admin.listener', adminListener(node['admin'])],
+    // Redpanda returns a topic to the request that creates it.
+    ['odradek.strict', 'false'],
   ]);
   properties.set('auto.create.topics.enable', 'true');
   for (const [property, key] of CONFIG_BY_NAME) {

@@ -5,6 +5,8 @@
 
 export const STRICT_CONFIG = 'odradek.strict';
 export const SHORT_WAITS_CONFIG = 'odradek.short.waits';
+export const ZOOKEEPER_CONFIG = 'odradek.strict.zookeeper';
+export const IMMEDIATE_CREATION_CONFIG = 'odradek.auto.create.immediate';
 
 export type Mode = {
   readonly isStrict: boolean;
@@ -18,21 +20,12 @@ export type DifferenceKind = 'response' | 'wait' | 'detection';
 type Row = readonly [kind: DifferenceKind, when: string, kafka: string, odradek: string];
 
 export type Difference =
-  | 'createdTopic'
   | 'createdCoordinator'
   | 'internalReplicas'
   | 'clusterReplicas'
-  | 'malformedBatch'
-  | 'mixedEpochs'
-  | 'searchedRecordSize'
-  | 'emptyCleanupPolicy'
-  | 'zstdTopic'
-  | 'repeatedEntry'
-  | 'changedList'
+  | 'takenName'
   | 'tiedAssignors'
   | 'failedUpgrade'
-  | 'inheritedValue'
-  | 'unknownFeature'
   | 'promptAssignment'
   | 'rebalanceDelay'
   | 'kafkaPythonDelay'
@@ -43,12 +36,6 @@ export type Difference =
   | 'clusterTimeouts';
 
 export const DIFFERENCES: Readonly<Record<Difference, Row>> = {
-  createdTopic: [
-    'response',
-    'A Metadata request auto-creates a topic',
-    'Returns UNKNOWN_TOPIC_OR_PARTITION, and the topic on a later request',
-    'Returns the topic at once',
-  ],
   createdCoordinator: [
     'response',
     'The first FindCoordinator request creates an internal topic',
@@ -67,47 +54,11 @@ export const DIFFERENCES: Readonly<Record<Difference, Row>> = {
     'Defaults to one replica',
     'Defaults to up to three, with `min.insync.replicas=2`',
   ],
-  malformedBatch: [
+  takenName: [
     'response',
-    "One partition's data is not a valid batch",
-    'Rejects all partitions of the request',
-    'Rejects that partition',
-  ],
-  mixedEpochs: [
-    'response',
-    'The transactional batches of a Produce request have different epochs',
-    'Returns INVALID_PRODUCER_ID_MAPPING',
-    'Verifies the transaction with the last one',
-  ],
-  searchedRecordSize: [
-    'response',
-    'ListOffsets reads a compressed record above `max.decompressed.message.bytes`',
-    'Returns INVALID_RECORD',
-    'Returns the offset',
-  ],
-  emptyCleanupPolicy: [
-    'response',
-    'DeleteRecords names a topic with an empty `cleanup.policy`, under a `--kafka-version` before 4.0',
-    'Returns POLICY_VIOLATION',
-    'Deletes the records',
-  ],
-  zstdTopic: [
-    'response',
-    'A Fetch before version 10 names a topic with `compression.type=zstd`, under a `--kafka-version` before 4.0',
-    'Returns UNSUPPORTED_COMPRESSION_TYPE',
-    'Reads the partition',
-  ],
-  repeatedEntry: [
-    'response',
-    'A list in a dynamic broker config repeats an entry',
-    'Rejects it',
-    'Ignores the repetition',
-  ],
-  changedList: [
-    'response',
-    'APPEND or SUBTRACT changes a list config of a group or a client-metrics subscription',
-    'Returns INVALID_CONFIG',
-    'Changes the list',
+    "The directory of an auto-created topic would be another topic's, or a user's folder",
+    'Gives the client no reason',
+    'Returns INVALID_TOPIC_EXCEPTION',
   ],
   tiedAssignors: [
     'response',
@@ -120,18 +71,6 @@ export const DIFFERENCES: Readonly<Record<Difference, Row>> = {
     'A member with the consumer protocol cannot upgrade a classic group that is rebalancing',
     'Returns REBALANCE_IN_PROGRESS to the waiting members',
     'Lets the rebalance finish',
-  ],
-  inheritedValue: [
-    'response',
-    'A topic sets a config, and inherits a value that only a broker may have, such as `log.flush.interval.ms=-1`',
-    'Returns INVALID_CONFIG',
-    "Checks only the topic's own values",
-  ],
-  unknownFeature: [
-    'response',
-    'UpdateFeatures disables a feature that does not exist',
-    'Returns INVALID_UPDATE_VERSION',
-    'Succeeds',
   ],
   promptAssignment: [
     'response',
@@ -187,6 +126,16 @@ export const DIFFERENCES: Readonly<Record<Difference, Row>> = {
 export function differsIn({ isStrict, hasShortWaits }: Mode, difference: Difference): boolean {
   const [kind] = DIFFERENCES[difference];
   return kind === 'wait' ? (hasShortWaits ?? !isStrict) : !isStrict;
+}
+
+/**
+ * Returns whether the Metadata request that creates a topic also returns it. Apache Kafka returns an error, so only an explicit
+ * config turns this on: `IMMEDIATE_CREATION_CONFIG`, or without it `odradek.strict=false`.
+ */
+export function createsImmediately(properties: ReadonlyMap<string, string>): boolean {
+  const word = (key: string): string | undefined => properties.get(key)?.trim().toLowerCase();
+  const chosen = word(IMMEDIATE_CREATION_CONFIG);
+  return chosen === undefined ? word(STRICT_CONFIG) === 'false' : chosen === 'true';
 }
 
 /** Reads the mode from properties that have not been validated yet. */

@@ -4,7 +4,7 @@ import { DIFFERENCES, type DifferenceKind } from '../config/strict-mode.ts';
 export const STRICT_MODE_PAGE = 'docs/reference/compatibility.md';
 
 const HEADINGS: Readonly<Record<DifferenceKind, string>> = {
-  response: 'Lenient responses',
+  response: 'Internal topics, replicas and assignments',
   wait: 'Short waits',
   detection: 'Quick detection of failures',
 };

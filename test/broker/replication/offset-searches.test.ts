@@ -66,26 +66,20 @@ it('a search for the largest timestamp waits for the checks', () => {
   expect(topics[0]!.partitions).toMatchObject([{ errorCode: 0, offset: 2 * UNTIMED_COUNT }]);
 });
 
-it.each([
-  [true, ErrorCode.INVALID_RECORD],
-  [false, ErrorCode.NONE],
-])(
-  'a search that has waited applies the record limit in strict mode: %s',
-  (isStrict, errorCode) => {
-    const sim = new SimBroker({ properties: { 'odradek.strict': String(isStrict) } });
-    createSimTopic(sim, sim.connect(), 't', 1);
-    fill(sim);
-    const timestamp = sim.clock.wallMs + 1;
-    const large = batchOf(['x'.repeat(400)], { compressionType: 1 }, timestamp);
-    produce(sim, sim.connect(), 't', 0, large);
-    const configs = [{ name: 'max.decompressed.message.bytes', value: '300' }];
-    const resources = [{ resourceType: ConfigResourceType.TOPIC, resourceName: 't', configs }];
-    sim.requestOnce('IncrementalAlterConfigs', 1, { resources });
-    restart(sim);
-    const { topics } = sim.requestOnce('ListOffsets', 7, requestOf(timestamp));
-    expect(topics[0]!.partitions).toMatchObject([{ errorCode }]);
-  },
-);
+it('a search that has waited applies the record limit', () => {
+  const sim = new SimBroker();
+  createSimTopic(sim, sim.connect(), 't', 1);
+  fill(sim);
+  const timestamp = sim.clock.wallMs + 1;
+  const large = batchOf(['x'.repeat(400)], { compressionType: 1 }, timestamp);
+  produce(sim, sim.connect(), 't', 0, large);
+  const configs = [{ name: 'max.decompressed.message.bytes', value: '300' }];
+  const resources = [{ resourceType: ConfigResourceType.TOPIC, resourceName: 't', configs }];
+  sim.requestOnce('IncrementalAlterConfigs', 1, { resources });
+  restart(sim);
+  const { topics } = sim.requestOnce('ListOffsets', 7, requestOf(timestamp));
+  expect(topics[0]!.partitions).toMatchObject([{ errorCode: ErrorCode.INVALID_RECORD }]);
+});
 
 it('a search of a tiered log waits for the checks of its local segments', () => {
   const bench = new TieredBench().fill(SEGMENTS).untilTiered();

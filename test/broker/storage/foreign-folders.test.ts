@@ -175,10 +175,11 @@ describe('a new partition', () => {
   });
 
   it.each([
-    ['false', INVALID_TOPIC_EXCEPTION],
-    ['true', ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
-  ])('automatic creation fails, and the log names the folder (strict: %s)', (strict, errorCode) => {
-    const sim = new SimBroker({ properties: { 'odradek.strict': strict } });
+    [{}, INVALID_TOPIC_EXCEPTION],
+    [{ 'odradek.strict': 'false' }, INVALID_TOPIC_EXCEPTION],
+    [{ 'odradek.strict': 'true' }, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
+  ])('automatic creation fails with %j, and the log names the folder', (properties, errorCode) => {
+    const sim = new SimBroker({ properties });
     put(sim.disk, '/data/release-0/notes.txt');
     const request = { topics: [{ name: 'release' }], allowAutoTopicCreation: true };
     expect(sim.requestOnce('Metadata', 12, request).topics[0]!.errorCode).toBe(errorCode);

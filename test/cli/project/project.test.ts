@@ -8,10 +8,7 @@ import { isWithin } from '../../../src/platform/files/path-containment.ts';
 import { storedNodeIds } from '../../../src/start/cluster-directories.ts';
 import { deleteLogDirs } from '../../../src/start/delete-data.ts';
 import { lastLines } from '../../../src/start/detached/log-files.ts';
-import {
-  QUICK_RESTART_CONFIG,
-  wantsQuickRestart,
-} from '../../../src/start/development-defaults.ts';
+import { wantsQuickRestart } from '../../../src/start/development-defaults.ts';
 import { nodeProperties } from '../../../src/start/node-properties.ts';
 import {
   ofNearestDirectory,
@@ -120,6 +117,7 @@ it('the quick restart is the default of a local start only, and a config decides
     expect(wantsQuickRestart({ [flag]: true }, {})).toBe(false);
   for (const name of ['CI', 'GITHUB_ACTIONS'])
     expect(wantsQuickRestart({}, { [name]: 'true' })).toBe(false);
+  const QUICK_RESTART_CONFIG = 'odradek.group.quick.restart';
   const valueWith = (quickRestart: boolean, configs: Record<string, string>) =>
     nodeProperties({ quickRestart, overrides: new Map(Object.entries(configs)) }).get(
       QUICK_RESTART_CONFIG,

@@ -60,15 +60,6 @@ const create = (admin) => admin.createTopics({ topics: [{ topic: TOPIC, numParti
 
 const programs = {
   subscribeFirst: (kafka) => consume(kafka),
-  async subscribeSendRun(kafka) {
-    const consumer = await subscribed(kafka);
-    await send(kafka);
-    await fetching(consumer);
-    await consumer.disconnect();
-  },
-  async fiveSubscribers(kafka) {
-    for (const name of 'abcde') await consume(kafka, { topic: name, groupId: name });
-  },
   subscribeToNewName: (kafka) => consume(kafka, { topic: `orders-${randomUUID()}` }),
   /** A fixture deletes its topic while a consumer is still subscribed. Run it without auto-creation. */
   async deleteWhileSubscribed(kafka) {
@@ -89,10 +80,9 @@ const programs = {
       .catch(() => {});
     await producer.send({ topic: 'bills', messages: [{ value: 'x' }] });
   },
-  async typoThenReader(kafka) {
-    await consume(kafka, { topic: 'order', groupId: 'loyalty' });
+  async readerThenTypo(kafka) {
     await programs.sendFirst(kafka);
-    await consume(kafka, { topic: 'refunds', groupId: 'audit' });
+    await consume(kafka, { topic: 'order', groupId: 'loyalty' });
   },
   async sevenLostRaces(kafka) {
     for (const name of 'abcdefg') {

@@ -11,11 +11,10 @@ import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { buildProgram, killAll, Odradek } from '../program-process.ts';
 
 const PROGRAMS = fileURLToPath(new URL('hint-programs.cjs', import.meta.url));
-const KAFKAS_RESPONSES = ['--strict', '--short-waits'];
 const FAILED = 'odradek: the command failed. Possible causes:';
-const SUBSCRIBE =
-  "client shop used KafkaJS's subscribe() before topic orders existed: this call fails on Apache Kafka, " +
-  'unless the application retries it. Create the topic first';
+const MISSING = 'client shop requested topic orders, which did not exist: create the topic first';
+const IMMEDIATE =
+  'For a suite that was written for ZooKeeper or Redpanda, add --override odradek.auto.create.immediate=true';
 const cwd = temporaryDirectory();
 
 beforeAll(buildProgram);
@@ -31,37 +30,6 @@ async function run(words: string, options: readonly string[] = []) {
 }
 
 describe('a run that has passed', () => {
-  it('names a subscribe() that fails on Apache Kafka, and both options that the line gives work', async () => {
-    expect(await run('subscribeFirst')).toEqual({
-      code: 0,
-      lines: [
-        'odradek: the command passed, but may fail on Apache Kafka:',
-        `${SUBSCRIBE}, for example with --topic orders; to get Kafka's result, add --strict --short-waits`,
-      ],
-    });
-    expect(await run('subscribeFirst', KAFKAS_RESPONSES)).toEqual({
-      code: 1,
-      lines: [
-        FAILED,
-        'client shop requested topic orders, which did not exist: create the topic first, for example with --topic orders',
-      ],
-    });
-    expect(await run('subscribeFirst', [...KAFKAS_RESPONSES, '--topic', 'orders'])).toEqual({
-      code: 0,
-      lines: [],
-    });
-  });
-
-  it('names a subscribe() although a producer with its client id has written before the join', async () => {
-    expect((await run('subscribeSendRun')).lines[1]).toContain(SUBSCRIBE);
-  });
-
-  it('names three calls, and counts the others', async () => {
-    const { lines } = await run('fiveSubscribers');
-    expect(lines.slice(1).map((it) => /topic (\w)/.exec(it)![1])).toEqual(['c', 'd', 'e']);
-    expect(lines[3]).toMatch(/\(and 2 more like this\)$/);
-  });
-
   it.each(['sendFirst', 'createFirst', 'lostRace', 'twoMembers 0', 'invalidConfig 0'])(
     'prints nothing for %s',
     async (words) => expect(await run(words)).toEqual({ code: 0, lines: [] }),
@@ -69,6 +37,17 @@ describe('a run that has passed', () => {
 });
 
 describe('a run that has failed', () => {
+  it('fails a subscribe() to a missing topic as Apache Kafka does, and passes with each advised option', async () => {
+    const { code, lines } = await run('subscribeFirst');
+    expect([code, ...lines]).toEqual([
+      1,
+      FAILED,
+      `${MISSING}, for example with --topic orders. ${IMMEDIATE}`,
+    ]);
+    for (const advised of lines[1]!.match(/--\w+ \S*\w/g)!)
+      expect(await run('subscribeFirst', advised.split(' '))).toEqual({ code: 0, lines: [] });
+  });
+
   it('names a member that Apache Kafka would have waited for, and passes with the advised config', async () => {
     const { code, lines } = await run('twoMembers');
     expect([code, ...lines]).toEqual([
@@ -97,19 +76,10 @@ describe('a run that has failed', () => {
     expect(await run('deleteWhileSubscribed 5', options)).toEqual({ code: 5, lines: [] });
   });
 
-  it('has one line for the calls that depended on a lenient response', async () => {
-    expect((await run('fiveSubscribers 5')).lines).toEqual([
-      expect.stringMatching(
-        /^odradek: the command may also fail on Apache Kafka: client shop used .* topic e .*\(and 4 more like this\)$/,
-      ),
-    ]);
-  });
-
   it('does not offer to create a misspelled topic, although the likely one has been read', async () => {
-    expect((await run('typoThenReader 1')).lines).toEqual([
-      expect.stringMatching(
-        /may also fail .* topic order existed: .* Did you mean orders\? \(and 1 more like this\)$/,
-      ),
+    expect((await run('readerThenTypo')).lines).toEqual([
+      FAILED,
+      'client shop requested topic order, which did not exist. Did you mean orders?',
     ]);
   });
 
@@ -122,10 +92,10 @@ describe('a run that has failed', () => {
   });
 
   it('does not offer --topic for a name that is new in every run', async () => {
-    const { lines } = await run('subscribeToNewName', KAFKAS_RESPONSES);
+    const { lines } = await run('subscribeToNewName');
     expect(lines).toEqual([
       FAILED,
-      expect.stringMatching(/which did not exist: create the topic first$/),
+      expect.stringContaining(`which did not exist: create the topic first. ${IMMEDIATE}`),
     ]);
   });
 
@@ -143,7 +113,7 @@ describe('a run that has failed', () => {
 
 describe('with several brokers', () => {
   it.each([
-    ['subscribeFirst', SUBSCRIBE],
+    ['subscribeFirst', MISSING],
     ['lostRace 1', 'group billing (client shop) started at the end of orders-0'],
     ['invalidConfig', 'the last response to client shop was INVALID_CONFIG, from CreateTopics'],
   ])('prints the line for %s', async (words, line) => {
@@ -152,7 +122,7 @@ describe('with several brokers', () => {
   });
 
   it('prints nothing for a producer that has retried', async () => {
-    const options = ['--brokers', '3', ...KAFKAS_RESPONSES];
+    const options = ['--brokers', '3'];
     expect(await run('sendFirst 1', options)).toEqual({ code: 1, lines: [] });
   });
 });
@@ -173,12 +143,10 @@ it('prints the lines for a Compose stack, and its startup warnings only once', a
   };
   const kafka = { image: 'apache/kafka:4.1.0', ports: [`127.0.0.1:${port}:9092`], environment };
   writeFileSync(file, JSON.stringify({ services: { kafka } }));
-  const passed = await run('subscribeFirst', ['--compose', file]);
-  expect(passed.lines.at(-1)).toBe(
-    `${SUBSCRIBE}; to get Kafka's result, add --strict --short-waits`,
-  );
-  const failed = await run('subscribeFirst', ['--compose', file, ...KAFKAS_RESPONSES]);
-  expect(failed.lines.at(-1)).toContain('topic orders, which did not exist');
+  const failed = await run('subscribeFirst', ['--compose', file]);
+  expect(failed.lines.at(-1)).toBe(`${MISSING}. ${IMMEDIATE}`);
+  const advised = IMMEDIATE.split(' ').slice(-2);
+  expect((await run('subscribeFirst', ['--compose', file, ...advised])).code).toBe(0);
   expect(failed.lines.filter((it) => it.includes('ODRADEK_UNSET_VARIABLE'))).toHaveLength(1);
 });
 
@@ -187,13 +155,13 @@ it("prints nothing for a subscribe() that succeeds on the Compose file's Kafka w
   await writeStack(directory, ['true']);
   const file = join(directory, 'compose.yaml');
   const skipped = ['--compose-skip', 'connect', '--compose-skip', 'init'];
-  for (const options of [[], KAFKAS_RESPONSES]) {
+  for (const options of [[], ['--strict', '--short-waits']]) {
     const { code, lines } = await run('subscribeFirst', [
       '--compose',
       file,
       ...skipped,
       ...options,
     ]);
-    expect([code, lines.filter((it) => it.includes('subscribe()'))]).toEqual([0, []]);
+    expect([code, lines.filter((it) => it.includes('orders'))]).toEqual([0, []]);
   }
 });

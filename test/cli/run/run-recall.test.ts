@@ -25,13 +25,13 @@ const cwd = temporaryDirectory();
 beforeAll(buildProgram);
 afterEach(killAll);
 
-type Setup = { readonly strict?: boolean; readonly config?: Record<string, string> };
+type Setup = { readonly config?: Record<string, string> };
 
-async function linesOfRun(mistake: string, { strict, config = {} }: Setup): Promise<string[]> {
-  const options = [
-    ...(strict ? ['--strict', '--short-waits'] : []),
-    ...Object.entries(config).flatMap(([name, value]) => ['--override', `${name}=${value}`]),
-  ];
+async function linesOfRun(mistake: string, { config = {} }: Setup): Promise<string[]> {
+  const options = Object.entries(config).flatMap(([name, value]) => [
+    '--override',
+    `${name}=${value}`,
+  ]);
   const command = [process.execPath, '--no-warnings', SUITE, mistake, String(TEST_COUNT)];
   const words = ['run', '--topic', 'purchases', ...options, '--', ...command];
   const program = new Odradek(words, { cwd, stdio: 'pipe' });
@@ -42,15 +42,11 @@ async function linesOfRun(mistake: string, { strict, config = {} }: Setup): Prom
 describe.each<[string, Setup, string | RegExp]>([
   [
     'misspelledTopic',
-    {},
+    { config: { 'odradek.auto.create.immediate': 'true' } },
     'group loyalty reads purchase, which its subscription created and which is empty. Did you mean purchases?',
   ],
-  [
-    'misspelledTopic',
-    { strict: true },
-    'topic purchase, which did not exist. Did you mean purchases?',
-  ],
-  ['missingTopic', { strict: true }, 'topic refunds, which did not exist: create the topic first'],
+  ['misspelledTopic', {}, 'topic purchase, which did not exist. Did you mean purchases?'],
+  ['missingTopic', {}, 'topic refunds, which did not exist: create the topic first'],
   [
     'lateConsumer',
     {},
@@ -77,7 +73,6 @@ describe.each<[string, Setup, string | RegExp]>([
     const topics = { purchases: {}, points: {} };
     await using kafka = await startTestBroker({
       ...setup,
-      shortWaits: setup.strict === true,
       topics,
     });
     let message = '';
@@ -104,5 +99,5 @@ it("odradek run prints the causes first if it may not read the broker's state", 
 });
 
 it('odradek run prints nothing about healthy tests that share a topic', async () => {
-  expect(await linesOfRun('none', { strict: true })).toEqual([]);
+  expect(await linesOfRun('none', {})).toEqual([]);
 });

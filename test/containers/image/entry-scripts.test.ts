@@ -372,7 +372,7 @@ describe('strict mode', () => {
       const { config } = await start(LOCAL, variables, { strict: true });
       expect(config.string('odradek.fetch.early.response')).toBe('auto');
       expect(config.int('group.initial.rebalance.delay.ms')).toBe(7);
-      expect(config.differsIn('createdTopic')).toBe(false);
+      expect(config.createsImmediately).toBe(false);
     },
   );
 

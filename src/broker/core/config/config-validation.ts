@@ -381,11 +381,7 @@ export function validateBrokerConfig(
     for (const [name, text] of overrides) {
       const definition = findBrokerDefinitionIn(broker.kafkaRelease, name);
       if (definition === undefined) continue;
-      if (
-        !broker.differsIn('repeatedEntry') &&
-        text !== stored.get(name) &&
-        repeatsEntry(definition, text)
-      ) {
+      if (text !== stored.get(name) && repeatsEntry(definition, text)) {
         return invalidConfig(`Configuration '${name}' values must not be duplicated.`);
       }
       parseConfigValue(definition, text);
@@ -412,7 +408,7 @@ export function validateBrokerConfig(
   });
 }
 
-/** Apache Kafka rejects a repeated list entry in a dynamic broker config. Odradek ignores it, except in strict mode. */
+/** Apache Kafka rejects a repeated list entry in a dynamic broker config. A stored value may have one, and stays valid. */
 function repeatsEntry({ name, type }: ConfigDefinition, text: string): boolean {
   return type === 'LIST' && name !== 'config.providers' && hasDuplicateEntries(text);
 }

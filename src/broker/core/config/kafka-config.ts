@@ -38,6 +38,7 @@ import {
   type SecurityProtocolName,
 } from '../../../protocol/config/endpoints.ts';
 import {
+  createsImmediately,
   type Difference,
   differsIn,
   type Mode,
@@ -92,6 +93,8 @@ export class KafkaConfig {
   readonly adminListener: HostAndPort | null;
 
   private readonly mode: Mode;
+  /** Whether the Metadata request that auto-creates a topic also returns it. */
+  readonly createsImmediately: boolean;
   private readonly parsed: Map<string, ParsedConfig>;
   readonly hostName: string;
   /** The most recent result of `withDynamic`, as a cache. */
@@ -131,6 +134,7 @@ export class KafkaConfig {
 
     this.nodeId = this.int('node.id');
     this.mode = modeOf(staticProperties);
+    this.createsImmediately = createsImmediately(staticProperties);
     const roles = this.list('process.roles');
     this.isBroker = roles.includes('broker');
     this.isController = roles.includes('controller');

@@ -120,8 +120,7 @@ function updateOne(
     const { config } = context;
     // Kafka 3 does not check the name.
     const isUnknown = supportedFeatures(null).every(({ name }) => name !== feature);
-    if (isUnknown && !config.differsIn('unknownFeature') && !isKafka3(config.kafkaRelease))
-      return refuse(`Feature ${feature} not found.`);
+    if (isUnknown && !isKafka3(config.kafkaRelease)) return refuse(`Feature ${feature} not found.`);
     const needed = neededMetadataVersion(feature, level);
     const proposed = levelIn(updates, METADATA_VERSION_FEATURE) || metadataVersionOf(context.image);
     if (proposed < needed) {

@@ -31,6 +31,8 @@ export type ErrorEvent = Sender & {
   readonly isRetriedHere: boolean;
   /** Whether the connection has sent a request that a producer would not. */
   readonly isOfConsumer: boolean;
+  /** Whether the request was a Metadata request that makes the broker create its missing topics. */
+  readonly mayCreateTopics: boolean;
   readonly wallMs: number;
 };
 
@@ -43,16 +45,9 @@ export type SuccessEvent = Sender & {
 };
 
 export type AutoCreatedEvent = Sender & {
-  /** A Metadata response had topics that its request has created. Apache Kafka returns an error for them. */
+  /** A Metadata response had topics that its request has created, as with `odradek.auto.create.immediate`. */
   readonly kind: 'autoCreated';
   readonly topics: readonly string[];
-  readonly apiVersion: number;
-};
-
-export type CoordinatorEvent = Sender & {
-  /** A FindCoordinator request has waited for the creation of the offsets topic. Apache Kafka returns an error instead. */
-  readonly kind: 'coordinatorCreated';
-  readonly group: string;
 };
 
 export type LateMemberEvent = Sender & {
@@ -113,8 +108,6 @@ export type GroupLeftEvent = {
 export type CommittedEvent = Omit<OffsetsEvent, 'kind'> & {
   readonly kind: 'committed';
   readonly group: string;
-  /** Whether the request has named no topics. */
-  readonly isOfAllTopics: boolean;
 };
 
 /** A share group has begun at the end of a partition. The broker chooses that position, and not a client. */
@@ -146,7 +139,6 @@ export type ClientEvent =
   | ErrorEvent
   | SuccessEvent
   | AutoCreatedEvent
-  | CoordinatorEvent
   | WrittenEvent
   | WriterClosedEvent
   | ConsumerEvent

@@ -7,7 +7,6 @@ import { didYouMean, type Finding, missingTopicFinding } from '../why/finding.ts
 import { clientText, formatName, formatPartition, numberText } from '../why/formatting.ts';
 import { type ErrorEvent, KAFKA_INITIAL_DELAY_MS, type LateMemberEvent } from './client-events.ts';
 import { isDenial } from './last-errors.ts';
-import type { LenientCall } from './lenient-calls.ts';
 import type { Misspelling } from './misspelled-topics.ts';
 import type { Skip } from './skipped-records.ts';
 import type { UncommittedRecord } from './uncommitted-records.ts';
@@ -15,30 +14,6 @@ import type { UncommittedRecord } from './uncommitted-records.ts';
 const OUT_OF_RANGE =
   'the offset lies outside the log, because its record was deleted or has not been written. ' +
   'auto.offset.reset determines where the consumer resumes';
-
-export function lenientCallFinding(
-  { clientId, call, subject }: LenientCall,
-  likelyTopic: string | null,
-): Finding {
-  const { name, outcome = 'fails on Apache Kafka, unless the application retries it' } = call;
-  const when =
-    'topic' in subject
-      ? `before topic ${formatName(subject.topic)} existed`
-      : `for group ${formatName(subject.group)} before the cluster had a group coordinator`;
-  const sentence = `${clientText(clientId)} used ${name} ${when}: this call ${outcome}`;
-  if (likelyTopic !== null)
-    return {
-      cause: 'lenientCall',
-      sentence: `${sentence}. ${didYouMean(likelyTopic)}`,
-      ...subject,
-    };
-  return {
-    cause: 'lenientCall',
-    sentence,
-    ...subject,
-    remedy: { kind: 'useStrictMode', topic: 'topic' in subject ? subject.topic : null },
-  };
-}
 
 export function errorFinding(error: ErrorEvent): Finding {
   const { clientId, apiKey, errorCode, topic, group } = error;

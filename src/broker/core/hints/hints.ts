@@ -11,7 +11,6 @@ import type {
 import { GroupReaders } from './group-readers.ts';
 import { LastErrors, type ListedError } from './last-errors.ts';
 import { LateMembers } from './late-members.ts';
-import { type LenientCall, LenientCalls } from './lenient-calls.ts';
 import { MisspelledTopics, type Misspelling, missingTopicOf } from './misspelled-topics.ts';
 import { ReceivedRecords } from './received-records.ts';
 import { type Skip, SkippedRecords } from './skipped-records.ts';
@@ -20,11 +19,9 @@ import { type UncommittedRecord, UncommittedRecords } from './uncommitted-record
 /** `likelyTopic` is the intended name of a missing topic that looks misspelled. */
 type WithLikelyTopic<Hint> = Hint & { readonly likelyTopic: string | null };
 export type LastResponse = WithLikelyTopic<ListedError>;
-export type LenientResponse = WithLikelyTopic<LenientCall>;
 
 /** Each list has its oldest entry first. */
 export type HintFindings = {
-  readonly lenientCalls: readonly LenientResponse[];
   readonly errors: readonly LastResponse[];
   readonly skips: readonly Skip[];
   readonly lateMembers: readonly LateMemberEvent[];
@@ -35,7 +32,6 @@ export type HintFindings = {
 };
 
 export class Hints {
-  private readonly calls: LenientCalls = new LenientCalls();
   private readonly errors: LastErrors = new LastErrors();
   private readonly received: ReceivedRecords = new ReceivedRecords();
   private readonly skips: SkippedRecords = new SkippedRecords(this.received);
@@ -45,7 +41,7 @@ export class Hints {
   private readonly lateMembers: LateMembers = new LateMembers();
 
   add(event: ClientEvent): void {
-    const { calls, errors, received, skips, typos, uncommitted } = this;
+    const { errors, received, skips, typos, uncommitted } = this;
     switch (event.kind) {
       case 'error':
         errors.onError(event);
@@ -58,22 +54,16 @@ export class Hints {
         errors.onClosed(event.connection, event.afterMs);
         return;
       case 'createTopics':
-        calls.onManaged(event.topics);
         typos.onIntended(event.topics);
         return;
       case 'deleteTopics':
-        calls.onManaged(event.topics);
         for (const it of [errors, received, skips, uncommitted]) it.onDeleteTopics(event.topics);
         return;
       case 'autoCreated':
-        calls.onAutoCreated(event);
         typos.onAutoCreated(event);
         return;
-      case 'coordinatorCreated':
-        calls.onCoordinatorCreated(event);
-        return;
       case 'written':
-        for (const it of [calls, received, skips, uncommitted]) it.onWritten(event);
+        for (const it of [received, skips, uncommitted]) it.onWritten(event);
         typos.onIntended(event.offsets.map(({ topic }) => topic));
         return;
       case 'writerClosed':
@@ -90,10 +80,6 @@ export class Hints {
     const likelyTopicOf = (topic: string): string | null =>
       this.typos.findLikelyTopic(topic, topics);
     return {
-      lenientCalls: this.calls.list().map((it) => {
-        const topic = 'topic' in it.subject ? it.subject.topic : '';
-        return { ...it, likelyTopic: this.typos.isUnused(topic) ? likelyTopicOf(topic) : null };
-      }),
       errors: this.errors.list().map((it) => {
         const isMissing =
           it.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION || missingTopicOf(it) !== null;
@@ -127,13 +113,13 @@ export class Hints {
   }
 
   private addConsumerEvent(event: ConsumerEvent): void {
-    const { calls, received, skips, typos, readers, uncommitted, lateMembers } = this;
+    const { received, skips, typos, readers, uncommitted, lateMembers } = this;
     switch (event.kind) {
       case 'join':
-        for (const it of [calls, skips, typos, readers, uncommitted]) it.onJoin(event);
+        for (const it of [skips, typos, readers, uncommitted]) it.onJoin(event);
         return;
       case 'committed':
-        for (const it of [calls, skips, readers, lateMembers]) it.onCommitted(event);
+        for (const it of [skips, readers, lateMembers]) it.onCommitted(event);
         return;
       case 'listedEnd':
         skips.onListedEnd(event);

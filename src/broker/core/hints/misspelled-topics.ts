@@ -80,11 +80,6 @@ export class MisspelledTopics {
     });
   }
 
-  /** Returns whether a client has asked for the topic, and the suite has not used it. */
-  isUnused(topic: string): boolean {
-    return this.requests.find(topic) !== undefined;
-  }
-
   /** Returns the likely name of a topic that was missing, whether or not that one has records. */
   findLikelyTopic(topic: string, current: readonly TopicFacts[]): string | null {
     if (this.intended.find(topic) !== undefined) return null;

@@ -20,12 +20,11 @@ import { type ErrorEvent, keyOf } from './client-events.ts';
 import {
   errorFinding,
   lateMemberFinding,
-  lenientCallFinding,
   misspellingFinding,
   skipFinding,
   uncommittedFinding,
 } from './hint-findings.ts';
-import type { HintFindings, LastResponse, LenientResponse } from './hints.ts';
+import type { HintFindings, LastResponse } from './hints.ts';
 import { missingTopicOf } from './misspelled-topics.ts';
 import type { Skip } from './skipped-records.ts';
 
@@ -140,9 +139,7 @@ export function possibleCauses(evidence: Evidence): PossibleCause[] {
     ),
   ].filter(({ topic = '', group = '' }) => topic.includes(name) || group.includes(name));
   // A typo leaves records unread and its test's observer without any. Errors prove less, because tests provoke them.
-  const hasTypo =
-    found.some(({ cause }) => cause === 'misspelledTopic') ||
-    hints.lenientCalls.some(({ likelyTopic }) => likelyTopic?.includes(name));
+  const hasTypo = found.some(({ cause }) => cause === 'misspelledTopic');
   const sorted = found
     .filter((it) => !(hasTypo && it.cause === 'skippedRecords' && it.rank > Rank.UNREAD))
     .reverse()
@@ -156,22 +153,6 @@ export function possibleCauses(evidence: Evidence): PossibleCause[] {
       subjectOf,
     ),
   );
-}
-
-/**
- * Returns the calls that would fail on Apache Kafka, with the most important one last. Creating a misspelled topic does not
- * help a failed run, so its call names the likely topic instead, unless a possible cause does.
- */
-export function lenientFindings(hints: HintFindings, hasFailed: boolean): Finding[] {
-  const misspelled = new Set(hasFailed ? hints.misspellings.map(({ topic }) => topic) : []);
-  const typoOf = (call: LenientResponse): string | null => (hasFailed ? call.likelyTopic : null);
-  return distinct(hints.lenientCalls.toReversed(), (it) =>
-    keyOf(it.call.name, ...Object.values(it.subject)),
-  )
-    .reverse()
-    .sort((a, b) => Number(typoOf(a) !== null) - Number(typoOf(b) !== null))
-    .map((it) => lenientCallFinding(it, typoOf(it)))
-    .filter(({ topic = '' }) => !misspelled.has(topic));
 }
 
 /** Returns a line for each of the first causes, and one that counts the others. */
@@ -259,7 +240,8 @@ function causeOfError(
   const { clientId, errorCode, topic, likelyTopic } = error;
   const isGone = errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && isMissing(topic ?? '');
   if (topic !== null && (isGone || missingTopicOf(error) !== null)) {
-    const options = { isPast: !isMissing(topic), likelyTopic };
+    const isPast = !isMissing(topic);
+    const options = { isPast, likelyTopic, isAutoCreated: isPast && error.mayCreateTopics };
     return causeOf(missingTopicFinding(clientText(clientId), topic, options), rank);
   }
   const finding = errorFinding(error);

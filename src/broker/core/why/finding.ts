@@ -3,6 +3,7 @@
  * data until an entry point prints it, because only the entry point knows which options and commands its reader has.
  */
 import { unreachable } from '../../../base/assert.ts';
+import { IMMEDIATE_CREATION_CONFIG } from '../../../protocol/config/strict-mode.ts';
 import { escapeControlCharacters, formatName } from './formatting.ts';
 import type { TopicPartition } from './why-view.ts';
 
@@ -13,12 +14,11 @@ export type RecordPlace = TopicPartition & { readonly offset: number };
 
 /** What the reader can try. */
 export type Remedy =
-  | { readonly kind: 'createTopic'; readonly topic: string }
+  /** `isAutoCreated` means that the client has given up on the request that has created the topic. */
+  | { readonly kind: 'createTopic'; readonly topic: string; readonly isAutoCreated?: true }
   /** It has the client library's terms for a consumer's first fetch, and for reading from the earliest offset. */
   | { readonly kind: 'awaitConsumer'; readonly firstFetch: string; readonly earliest: string }
-  | { readonly kind: 'delayRebalance'; readonly config: string; readonly delayMs: number }
-  /** `topic` is the topic that a lenient response has created, if any. */
-  | { readonly kind: 'useStrictMode'; readonly topic: string | null };
+  | { readonly kind: 'delayRebalance'; readonly config: string; readonly delayMs: number };
 
 export type Finding<Cause extends string = string> = {
   readonly cause: Cause;
@@ -42,23 +42,30 @@ export type Advice = {
   setConfig?(name: string, value: string): string;
   /** Replaces the advice to produce after the consumer's first fetch. */
   awaitConsumer?(): string;
-  useStrictMode?(): string;
   /** Returns a command that prints the record. */
   showRecord?(record: RecordPlace): string | null;
 };
 
-/** `isPast` means that the topic may have been created since. */
+type MissingTopic = {
+  /** The topic may have been created since. */
+  readonly isPast?: boolean;
+  /** The failed request has created the topic. */
+  readonly isAutoCreated?: boolean;
+  readonly likelyTopic?: string | null;
+};
+
 export function missingTopicFinding(
   who: string,
   topic: string,
-  { isPast = false, likelyTopic = null }: { isPast?: boolean; likelyTopic?: string | null } = {},
+  { isPast = false, isAutoCreated = false, likelyTopic = null }: MissingTopic = {},
 ): Finding<'noTopic'> {
   const [requests, does] = isPast ? ['requested', 'did'] : ['requests', 'does'];
   const fact = `${who} ${requests} topic ${formatName(topic)}, which ${does} not exist`;
   if (likelyTopic !== null)
     return { cause: 'noTopic', sentence: `${fact}. ${didYouMean(likelyTopic)}`, topic };
   const sentence = `${fact}: create the topic${isPast ? ' first' : ''}`;
-  return { cause: 'noTopic', sentence, topic, remedy: { kind: 'createTopic', topic } };
+  const remedy: Remedy = { kind: 'createTopic', topic, ...(isAutoCreated && { isAutoCreated }) };
+  return { cause: 'noTopic', sentence, topic, remedy };
 }
 
 export function didYouMean(name: string): string {
@@ -77,8 +84,14 @@ export function renderFinding(
 
 function remedyText(remedy: Remedy, advice: Advice): string {
   switch (remedy.kind) {
-    case 'createTopic':
-      return exampleText(remedy.topic, advice);
+    case 'createTopic': {
+      const example = advice.createTopic?.(remedy.topic);
+      const setting = remedy.isAutoCreated && advice.setConfig?.(IMMEDIATE_CREATION_CONFIG, 'true');
+      return (
+        (example ? `, for example ${example}` : '') +
+        (setting ? `. For a suite that was written for ZooKeeper or Redpanda, ${setting}` : '')
+      );
+    }
     case 'awaitConsumer': {
       const { firstFetch, earliest } = remedy;
       const wait = advice.awaitConsumer?.() ?? `produce after ${firstFetch}`;
@@ -88,21 +101,9 @@ function remedyText(remedy: Remedy, advice: Advice): string {
       const setting = advice.setConfig?.(remedy.config, String(remedy.delayMs));
       return setting ? `. To wait as Kafka does, ${setting}` : '';
     }
-    case 'useStrictMode': {
-      const steps = [
-        remedy.topic !== null && `create the topic first${exampleText(remedy.topic, advice)}`,
-        advice.useStrictMode && `to get Kafka's result, ${advice.useStrictMode()}`,
-      ].filter(Boolean);
-      return steps.length === 0 ? '' : `. ${capitalize(steps.join('; '))}`;
-    }
     default:
       return unreachable(remedy);
   }
-}
-
-function exampleText(topic: string, advice: Advice): string {
-  const example = advice.createTopic?.(topic);
-  return example ? `, for example ${example}` : '';
 }
 
 function capitalize(text: string): string {

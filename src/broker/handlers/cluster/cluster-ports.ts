@@ -31,6 +31,8 @@ export type ClusterFollowUp =
       readonly kind: 'metadata';
       readonly context: RequestContext;
       readonly request: MetadataRequest;
+      /** The topics that the request creates, and that its response reports as missing. */
+      readonly withheld: ReadonlySet<string>;
     }
   /** Keeps the response to a CreateTopics request that the node has sent for its owner. */
   | { readonly kind: 'ownTopicCreation' };

@@ -1,8 +1,8 @@
 /**
  * Metadata returns brokers, topics and leaders, and creates missing topics automatically.
  *
- * A topic is auto-created before the response is sent, so the client gets leaders with its first request. Apache Kafka
- * instead returns UNKNOWN_TOPIC_OR_PARTITION and lets the client retry, and so does strict mode.
+ * As in Apache Kafka, the request that creates a topic gets UNKNOWN_TOPIC_OR_PARTITION, and the client has to retry. With
+ * `odradek.auto.create.immediate`, the response waits for the topic instead.
  * Source: KafkaApis.handleTopicMetadataRequest.
  */
 
@@ -55,20 +55,32 @@ export function handleMetadata(
     broker.reply(context.ticket, failedResponse(request, error));
     return;
   }
-  const followUp = { kind: 'metadata', context, request } as const;
   const missing = missingTopics(broker, context, request);
+  const withheld = new Set(missing.filter((name) => !isReturnedAtOnce(broker, name)));
+  const followUp = { kind: 'metadata', context, request, withheld } as const;
   if (missing.length === 0) {
     respondToMetadata(broker, followUp);
     return;
   }
+  const { config } = broker;
   const brokers = [...broker.image.brokers.values()];
   const brokerCount = brokers.filter(({ fenced }) => !fenced).length;
-  const topics = missing.map((name) => autoTopic(name, broker.config, brokerCount));
+  const topics = missing.map((name) => autoTopic(name, config, brokerCount));
   const creation = { topics, timeoutMs: 0, validateOnly: false };
-  const waits = broker.config.differsIn('createdTopic');
+  // Only a disk can have taken a name. See `reportTakenNames`.
+  const waits =
+    withheld.size < missing.length ||
+    (config.differsIn('takenName') && !config.boolean('odradek.memory'));
   const ticket = waits ? broker.tickets.open(context.ticket, followUp) : NO_TICKET;
   broker.channel.sendFor(context, ticket, createTopics, creation, CREATE_TIMEOUT_MS);
   if (!waits) respondToMetadata(broker, followUp);
+}
+
+/** An Apache Kafka that has been running has its internal topics. */
+function isReturnedAtOnce({ config }: ClusterPorts, topic: string): boolean {
+  return (
+    config.createsImmediately || (isInternalTopic(topic) && config.differsIn('createdCoordinator'))
+  );
 }
 
 function requestError(context: RequestContext, request: MetadataRequest): number {
@@ -132,7 +144,7 @@ function mayCreateTopic(
 /** Responds to a Metadata request from the current image. */
 export function respondToMetadata(
   broker: ClusterPorts,
-  { context, request }: MetadataFollowUp,
+  { context, request, withheld }: MetadataFollowUp,
   creation: CreateTopicsResponse | null = null,
 ): void {
   const { image } = broker;
@@ -150,7 +162,7 @@ export function respondToMetadata(
     // Any live broker can be reported as the controller, because all of them forward admin requests. Prefer this
     // broker.
     controllerId: isHere ? broker.nodeId : (brokers[0]?.brokerId ?? -1),
-    topics: describeTopics(broker, context, request),
+    topics: describeTopics(broker, context, request, withheld),
     clusterAuthorizedOperations: request.includeClusterAuthorizedOperations
       ? broker.access.allowedClusterOperations(context.requester)
       : AUTHORIZED_OPERATIONS_OMITTED,
@@ -185,6 +197,7 @@ function describeTopics(
   broker: ClusterPorts,
   context: RequestContext,
   request: MetadataRequest,
+  withheld: ReadonlySet<string>,
 ): MetadataResponseTopic[] {
   const { image } = broker;
   const describe = (topic: TopicView): MetadataResponseTopic =>
@@ -215,13 +228,13 @@ function describeTopics(
       const denied = missingTopic(ErrorCode.TOPIC_AUTHORIZATION_FAILED, name);
       return { ...denied, isInternal: false };
     }
-    if (topic !== undefined) return describe(topic);
+    if (topic !== undefined && !withheld.has(name)) return describe(topic);
     if (mayCreate(broker, request) && !mayCreateTopic(broker, context, name)) {
       return missingTopic(ErrorCode.TOPIC_AUTHORIZATION_FAILED, name);
     }
     const errorCode =
       topicNameError(name) === null
-        ? unknownTopicError(broker, request, name)
+        ? unknownTopicError(broker, name, withheld.has(name))
         : ErrorCode.INVALID_TOPIC_EXCEPTION;
     return {
       ...missingTopic(errorCode, name),
@@ -231,10 +244,9 @@ function describeTopics(
 }
 
 /** With ZooKeeper, Kafka created the topic within the request, so that only its leaders were still missing. */
-function unknownTopicError(broker: ClusterPorts, request: MetadataRequest, name: string): number {
+function unknownTopicError(broker: ClusterPorts, name: string, isCreated: boolean): number {
   const { config, image } = broker;
-  const isCreated = mayCreate(broker, request) && name !== CLUSTER_METADATA_TOPIC_NAME;
-  if (!isCreated || config.differsIn('createdTopic') || !config.boolean('odradek.strict.zookeeper'))
+  if (!isCreated || !config.boolean('odradek.strict.zookeeper'))
     return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
   const brokerCount = [...image.brokers.values()].filter(({ fenced }) => !fenced).length;
   return autoTopic(name, config, brokerCount).replicationFactor > brokerCount

@@ -79,5 +79,5 @@ function deleteRecords(
 }
 
 function refusesEmptyPolicy({ config }: RecordPorts): boolean {
-  return isKafka3(config.kafkaRelease) && !config.differsIn('emptyCleanupPolicy');
+  return isKafka3(config.kafkaRelease) && !config.boolean('odradek.later.topic.configs');
 }

@@ -265,7 +265,7 @@ function respond(broker: RecordPorts, plan: FetchPlan, answers: PartitionRespons
   const refusesZstd =
     plan.apiVersion < FIRST_WITH_ZSTD &&
     isKafka3(config.kafkaRelease) &&
-    !config.differsIn('zstdTopic');
+    !config.boolean('odradek.later.topic.configs');
   for (let i = 0; i < answers.length; i++) {
     const answer = answers[i];
     if (answer === null || answer === undefined) continue;

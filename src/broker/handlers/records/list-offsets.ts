@@ -123,13 +123,10 @@ function startSearches(broker: RecordPorts, followUp: SearchedOffsets): void {
   const remoteTimeoutMs = Math.max(0, request.timeoutMs);
   const tickets = broker.tickets.openAll(searches.length, asker, followUp);
   for (const [i, { partition, timestamp }] of searches.entries()) {
-    const limits = { remoteTimeoutMs, recordBytesMax: recordBytesMaxOf(broker, partition.log!) };
+    const recordBytesMax = partition.log!.config.maxDecompressedMessageBytes;
+    const limits = { remoteTimeoutMs, recordBytesMax };
     broker.searches.run({ ticket: tickets[i]!, asker, partition, timestamp, ...limits });
   }
-}
-
-function recordBytesMaxOf({ config }: RecordPorts, log: Log): number | null {
-  return config.differsIn('searchedRecordSize') ? null : log.config.maxDecompressedMessageBytes;
 }
 
 export function onSearchedOffsets(
@@ -172,7 +169,7 @@ export function listOne(
   if (errorCode !== ErrorCode.NONE || log === null) return failed(partitionIndex, errorCode);
   if (isRemoteSearch(log, asked.timestamp)) return addSearch(searches, partition, asked.timestamp);
   const lastFetchableOffset = lastOffsetFor(request, log);
-  const recordBytesMax = recordBytesMaxOf(broker, log);
+  const recordBytesMax = log.config.maxDecompressedMessageBytes;
   let found: FoundOffset;
   try {
     found = find(log, asked.timestamp, lastFetchableOffset, partition.leaderEpoch, recordBytesMax);

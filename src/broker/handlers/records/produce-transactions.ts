@@ -79,7 +79,7 @@ export function findProduceTransaction(
       if (broker.access.isEnabled && !isAuthorizedToProduce(broker, context, topic)) continue;
       const partition = resolveProducePartition(broker, apiVersion, topic, index);
       if (partition === undefined) continue;
-      if (id !== -1 && !isSameProducer(broker, records, id, epochOfProducer))
+      if (id !== -1 && !isSameProducer(records, id, epochOfProducer))
         return refused(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
       id = producerId(records, 0);
       epochOfProducer = producerEpoch(records, 0);
@@ -109,14 +109,8 @@ export function findProduceTransaction(
   };
 }
 
-function isSameProducer(
-  { config }: RecordPorts,
-  batch: Buffer,
-  id: number,
-  epoch: number,
-): boolean {
-  if (producerId(batch, 0) !== id) return false;
-  return producerEpoch(batch, 0) === epoch || config.differsIn('mixedEpochs');
+function isSameProducer(batch: Buffer, id: number, epoch: number): boolean {
+  return producerId(batch, 0) === id && producerEpoch(batch, 0) === epoch;
 }
 
 function verifiesTransactions({ config }: RecordPorts, apiVersion: number): boolean {

@@ -54,8 +54,7 @@ export function handleProduce(
     broker.connections.block(context.requester.connectionId, context.ticket);
   }
   request.topicData = withoutDuplicates(request.topicData);
-  if (!broker.config.differsIn('malformedBatch') && rejectIfMalformed(broker, context, request))
-    return;
+  if (rejectIfMalformed(broker, context, request)) return;
   if (broker.schemas.isEnabled && deferUntilSchemasLoaded(broker, context, request)) return;
   if (!deferUntilChecked(broker, context, request)) produceInTransaction(broker, context, request);
 }
@@ -69,11 +68,8 @@ function rejectIfMalformed(
   context: RequestContext,
   request: ProduceRequest,
 ): boolean {
-  const errorMessage = request.topicData
-    .flatMap(({ partitionData }) => partitionData)
-    .map(({ records }) => (records === null ? null : findFramingError(records)))
-    .find((message) => message !== null);
-  if (errorMessage === undefined) return false;
+  const errorMessage = findFirstFramingError(request);
+  if (errorMessage === null) return false;
   const errorCode = ErrorCode.CORRUPT_MESSAGE;
   const responses = request.topicData.map(({ name, topicId, partitionData }) => ({
     name,
@@ -86,6 +82,16 @@ function rejectIfMalformed(
   if (request.acks === 0) refuseWithoutResponse(broker, context, response);
   else broker.reply(context.ticket, response);
   return true;
+}
+
+function findFirstFramingError({ topicData }: ProduceRequest): string | null {
+  for (const { partitionData } of topicData) {
+    for (const { records } of partitionData) {
+      const message = records === null ? null : findFramingError(records);
+      if (message !== null) return message;
+    }
+  }
+  return null;
 }
 
 /** Resumes a request that waited for `_schemas` to be read. */

@@ -16,10 +16,7 @@ import {
   deleteTopics,
 } from '../../../protocol/generated/delete-topics.ts';
 import type { FetchRequest } from '../../../protocol/generated/fetch.ts';
-import type {
-  FindCoordinatorRequest,
-  FindCoordinatorResponse,
-} from '../../../protocol/generated/find-coordinator.ts';
+import type { FindCoordinatorRequest } from '../../../protocol/generated/find-coordinator.ts';
 import { readResponseHeader } from '../../../protocol/generated/headers.ts';
 import type {
   JoinGroupRequest,
@@ -30,10 +27,7 @@ import type {
   ListOffsetsResponse,
 } from '../../../protocol/generated/list-offsets.ts';
 import type { MetadataRequest, MetadataResponse } from '../../../protocol/generated/metadata.ts';
-import type {
-  OffsetFetchRequest,
-  OffsetFetchResponse,
-} from '../../../protocol/generated/offset-fetch.ts';
+import type { OffsetFetchResponse } from '../../../protocol/generated/offset-fetch.ts';
 import type { ProduceRequest } from '../../../protocol/generated/produce.ts';
 import type { ShareFetchResponse } from '../../../protocol/generated/share-fetch.ts';
 import type { StreamsGroupHeartbeatRequest } from '../../../protocol/generated/streams-group-heartbeat.ts';
@@ -173,7 +167,7 @@ export class ClientWatch {
     if (from.group !== null) this.onGroupRequest(from, context.apiKey, from.group, request);
     switch (context.apiKey) {
       case ApiKey.Metadata:
-        this.onMetadata(from, context.apiVersion, request as MetadataRequest);
+        this.onMetadata(from, request as MetadataRequest);
         return;
       case ApiKey.FindCoordinator:
         this.onFindCoordinator(from, request as FindCoordinatorRequest);
@@ -189,7 +183,7 @@ export class ClientWatch {
         this.onStreamsHeartbeat(from, request as StreamsGroupHeartbeatRequest);
         return;
       case ApiKey.OffsetFetch:
-        this.onOffsetFetch(from, request as OffsetFetchRequest);
+        from.onResponse = (response: OffsetFetchResponse) => this.onCommitted(from, response);
         return;
       case ApiKey.ListOffsets:
         this.onListOffsets(from, request as ListOffsetsRequest);
@@ -291,11 +285,12 @@ export class ClientWatch {
     this.emit({ kind: 'deleteTopics', topics: names.filter((it) => topicsByName.has(it)) });
   }
 
-  private onMetadata(from: WatchedConnection, apiVersion: number, request: MetadataRequest): void {
+  private onMetadata(from: WatchedConnection, request: MetadataRequest): void {
     from.isOfConsumer ||= !request.allowAutoTopicCreation && Boolean(request.topics?.length);
-    // With ZooKeeper, Apache Kafka returns LEADER_NOT_AVAILABLE instead, which KafkaJS retries.
-    if (!request.allowAutoTopicCreation || this.broker.config.boolean('odradek.strict.zookeeper'))
-      return;
+    const { config } = this.broker;
+    from.mayCreateTopics =
+      request.allowAutoTopicCreation && config.boolean('auto.create.topics.enable');
+    if (!from.mayCreateTopics || !config.createsImmediately) return;
     const { topicsByName } = this.broker.image;
     const names = request.topics?.flatMap(({ name }) => name ?? []);
     const missing = new Set(names?.filter((it) => !topicsByName.has(it)));
@@ -304,7 +299,7 @@ export class ClientWatch {
       const topics = response.topics.flatMap(({ name, errorCode }) =>
         errorCode === ErrorCode.NONE && missing.has(name!) ? [name!] : [],
       );
-      if (topics.length > 0) this.emit({ kind: 'autoCreated', ...from.sender, topics, apiVersion });
+      if (topics.length > 0) this.emit({ kind: 'autoCreated', ...from.sender, topics });
     };
   }
 
@@ -313,11 +308,6 @@ export class ClientWatch {
     if (request.keyType !== GROUP_KEY_TYPE) return;
     from.group = group;
     from.isOfConsumer = true;
-    if (this.broker.groups.topic.partitionCount > 0) return;
-    from.onResponse = (response: FindCoordinatorResponse) => {
-      if ((response.coordinators[0] ?? response).errorCode === ErrorCode.NONE)
-        this.emit({ kind: 'coordinatorCreated', ...from.sender, group });
-    };
   }
 
   private onJoinGroup(from: WatchedConnection, request: JoinGroupRequest): void {
@@ -367,17 +357,7 @@ export class ClientWatch {
     if (afterMs !== null) this.emit({ kind: 'lateMember', ...from.sender, group, afterMs, config });
   }
 
-  private onOffsetFetch(from: WatchedConnection, request: OffsetFetchRequest): void {
-    const isOfAllTopics = (request.groups[0] ?? request).topics === null;
-    from.onResponse = (response: OffsetFetchResponse) =>
-      this.onCommitted(from, response, isOfAllTopics);
-  }
-
-  private onCommitted(
-    from: WatchedConnection,
-    response: OffsetFetchResponse,
-    isOfAllTopics: boolean,
-  ): void {
+  private onCommitted(from: WatchedConnection, response: OffsetFetchResponse): void {
     // Versions before 8 describe a single group at the top level.
     const groups = [{ groupId: from.group, topics: response.topics }, ...response.groups];
     for (const { groupId: group, topics } of groups) {
@@ -389,7 +369,7 @@ export class ClientWatch {
           .map((it) => ({ topic, partition: it.partitionIndex, offset: it.committedOffset }));
       });
       from.group ??= group;
-      this.emit({ kind: 'committed', ...from.sender, group, offsets, isOfAllTopics });
+      this.emit({ kind: 'committed', ...from.sender, group, offsets });
     }
   }
 

@@ -56,6 +56,7 @@ export class Outcomes {
       message: error.message?.slice(0, MESSAGE_CHARS_MAX) ?? null,
       wallMs: this.node.wallMs,
       isOfConsumer: from.isOfConsumer,
+      mayCreateTopics: apiKey === ApiKey.Metadata && from.mayCreateTopics,
       isRetriedHere:
         apiKey === ApiKey.Metadata && hasOneBroker && hasTrait(from.library, 'keepsConnection'),
     });

@@ -32,6 +32,8 @@ export class WatchedConnection {
   failingSince: { readonly key: string; readonly atMs: number } | null = null;
   /** The last reported error, until a success has been reported. */
   lastError: { readonly key: string; readonly atMs: number } | null = null;
+  /** Whether its last Metadata request makes the broker create missing topics. */
+  mayCreateTopics: boolean = false;
   hasHadMetadata: boolean = false;
   /** By API key, the broker's count of errors and the time when a success was last reported. */
   readonly successes: ({ errorCount: number; atMs: number } | undefined)[] = [];

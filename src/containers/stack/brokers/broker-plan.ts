@@ -5,7 +5,11 @@ import { UserError } from '../../../base/user-error.ts';
 import { RefusalError } from '../../../interpreter/errors.ts';
 import { propertiesFromEnvironment } from '../../../platform/config/environment.ts';
 import type { HostAndPort } from '../../../protocol/config/endpoints.ts';
-import { SHORT_WAITS_CONFIG, STRICT_CONFIG } from '../../../protocol/config/strict-mode.ts';
+import {
+  SHORT_WAITS_CONFIG,
+  STRICT_CONFIG,
+  ZOOKEEPER_CONFIG,
+} from '../../../protocol/config/strict-mode.ts';
 import { KAFKA_VERSION_CONFIG } from '../../../protocol/kafka-release.ts';
 import { jaasProperties } from '../../../start/jaas-file.ts';
 import { parseShortWaits, SHORT_WAITS_VARIABLE } from '../../../start/short-waits.ts';
@@ -190,11 +194,11 @@ function imageDefaults(
   const shortWaits =
     parseShortWaits(container.variables.get(SHORT_WAITS_VARIABLE)) ?? settings.shortWaits;
   return new Map([
-    [STRICT_CONFIG, String(settings.strict ?? !isRedpanda)],
+    ...(settings.strict === false ? [] : [[STRICT_CONFIG, 'true'] as const]),
     ...(shortWaits === undefined ? [] : [[SHORT_WAITS_CONFIG, String(shortWaits)] as const]),
     [KAFKA_VERSION_CONFIG, servedRelease(container.image, needsScram)],
     ['odradek.later.topic.configs', String(isRedpanda && settings.kafkaVersion === undefined)],
-    ['odradek.strict.zookeeper', String(zookeeper !== undefined)],
+    [ZOOKEEPER_CONFIG, String(zookeeper !== undefined)],
     ...(settings.defaults ?? []),
   ]);
 }

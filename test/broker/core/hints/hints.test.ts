@@ -19,7 +19,7 @@ function started(group: string, offset: number): ClientEvent[] {
   return [
     { kind: 'groupActive', group },
     { kind: 'join', ...from(group), group, topics: ['orders'] },
-    { kind: 'committed', ...from(group), group, offsets: at(-1), isOfAllTopics: false },
+    { kind: 'committed', ...from(group), group, offsets: at(-1) },
     { kind: 'listedEnd', ...from(group), offsets: at(offset) },
     { kind: 'fetched', ...from(group), offsets: at(offset) },
   ];
@@ -116,6 +116,7 @@ function refused(
       ...error,
       isRetriedHere: false,
       isOfConsumer: false,
+      mayCreateTopics: false,
       wallMs,
     },
     { kind: 'closed', connection, afterMs: closedAfterMs },
@@ -156,7 +157,7 @@ function misspelled(topic: string, meant: string): ClientEvent[] {
   const offsets = [{ topic: meant, partition: 0, offset: 0 }];
   return [
     { kind: 'written', ...from('producer'), offsets, isTransactional: false },
-    { kind: 'autoCreated', ...from('typo'), topics: [topic], apiVersion: 12 },
+    { kind: 'autoCreated', ...from('typo'), topics: [topic] },
     { kind: 'join', ...from('typo'), group: 'typo', topics: [topic] },
   ];
 }

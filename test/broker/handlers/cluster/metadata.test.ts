@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ZERO_UUID } from '../../../../src/base/uuid.ts';
+import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import type {
   MetadataRequest,
   MetadataResponse,
@@ -30,8 +31,31 @@ function outcomes(response: MetadataResponse): [string | null, number, number][]
 }
 
 describe('Metadata', () => {
-  it('creates a missing topic and returns its leaders in the same response', () => {
-    const sim = new SimBroker({ properties: { 'num.partitions': '3' } });
+  const { NONE, UNKNOWN_TOPIC_OR_PARTITION, LEADER_NOT_AVAILABLE } = ErrorCode;
+  const IMMEDIATE = 'odradek.auto.create.immediate';
+
+  it.each([
+    [{}, UNKNOWN_TOPIC_OR_PARTITION],
+    [{ 'odradek.memory': 'true' }, UNKNOWN_TOPIC_OR_PARTITION],
+    [{ 'odradek.strict.zookeeper': 'true' }, LEADER_NOT_AVAILABLE],
+    [{ [IMMEDIATE]: 'true' }, NONE],
+    [{ [IMMEDIATE]: 'true', 'odradek.strict': 'true' }, NONE],
+    [{ [IMMEDIATE]: 'false', 'odradek.strict': 'false' }, UNKNOWN_TOPIC_OR_PARTITION],
+  ])('with %j, the request that creates a topic gets error %i', (properties, errorCode) => {
+    const sim = new SimBroker({ properties });
+    createSimTopic(sim, sim.connect(), 'old', 1);
+    const askForBoth = () =>
+      outcomes(ask(sim, 12, ['old', 'new'], { allowAutoTopicCreation: true }));
+    expect(askForBoth()).toEqual([
+      ['old', NONE, 1],
+      ['new', errorCode, errorCode === NONE ? 1 : 0],
+    ]);
+    sim.runFor(100);
+    expect(askForBoth()[1]).toEqual(['new', NONE, 1]);
+  });
+
+  it('with immediate creation, returns the leaders of a missing topic in the same response', () => {
+    const sim = new SimBroker({ properties: { 'num.partitions': '3', [IMMEDIATE]: 'true' } });
     const response = ask(sim, 12, ['new', 'bad name', '__cluster_metadata'], {
       allowAutoTopicCreation: true,
     });
@@ -61,7 +85,8 @@ describe('Metadata', () => {
       ['t', 3, 0],
     ]);
     // Before version 4 a client cannot disable automatic topic creation.
-    expect(outcomes(ask(sim, 3, ['t']))).toEqual([['t', 0, 1]]);
+    expect(outcomes(ask(sim, 3, ['t']))).toEqual([['t', 3, 0]]);
+    expect(outcomes(ask(sim, 12, ['t']))).toEqual([['t', 0, 1]]);
   });
 
   it('creates the internal topics with their required configs', () => {

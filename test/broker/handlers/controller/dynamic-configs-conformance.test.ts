@@ -4,7 +4,5 @@ import { expectSameResponses } from '../../conformance.ts';
 import { DynamicConfigsConversation } from './dynamic-configs-conversation.ts';
 
 it('rejects the same dynamic config values as Apache Kafka', async () => {
-  // Only strict mode rejects a list with a repeated entry.
-  const config = { 'odradek.strict': 'true' };
-  await expectSameResponses('configs/dynamic.txt', DynamicConfigsConversation.hold, config);
+  await expectSameResponses('configs/dynamic.txt', DynamicConfigsConversation.hold);
 });

@@ -92,7 +92,7 @@ function alterOne(
   const changed: ChangedValue[] = [];
   for (const change of resource.changes) {
     const current = existing.get(change.name) ?? null;
-    const next = changedValue(config, resourceType, change, current);
+    const next = changedValue(resourceType, change, current);
     if (typeof next !== 'string' && next !== null) return next;
     // Unlike in Apache Kafka, a stored config that this release does not know can be deleted.
     const isUnchanged = next === null ? !stored.has(change.name) : next === current;
@@ -123,7 +123,6 @@ function alterOne(
 }
 
 function changedValue(
-  config: KafkaConfig,
   resourceType: number,
   change: ConfigChange,
   current: string | null,
@@ -136,7 +135,7 @@ function changedValue(
       return null;
     case ConfigOperation.APPEND:
     case ConfigOperation.SUBTRACT:
-      return changedList(config, resourceType, change, current);
+      return changedList(resourceType, change, current);
     default: {
       const message = `Unknown operation ${configOperation} for the config ${name}.`;
       return apiError(ErrorCode.INVALID_REQUEST, message);
@@ -145,7 +144,6 @@ function changedValue(
 }
 
 function changedList(
-  config: KafkaConfig,
   resourceType: number,
   change: ConfigChange,
   current: string | null,
@@ -153,9 +151,7 @@ function changedList(
   const isAppend = change.configOperation === ConfigOperation.APPEND;
   // Apache Kafka's controller knows the types of only the configs of topics and brokers.
   const knowsTypes =
-    resourceType === ConfigResourceType.TOPIC ||
-    resourceType === ConfigResourceType.BROKER ||
-    config.differsIn('changedList');
+    resourceType === ConfigResourceType.TOPIC || resourceType === ConfigResourceType.BROKER;
   if (!knowsTypes || !isListConfig(resourceType, change.name)) {
     const operation = isAppend ? 'APPEND' : 'SUBTRACT';
     const message = `Can't ${operation} to key ${change.name} because its type is not LIST.`;

@@ -68,9 +68,9 @@ function topicError(
   }
   const nameError = topicNameError(name);
   if (nameError !== null) return apiError(ErrorCode.INVALID_TOPIC_EXCEPTION, nameError);
-  const refusal = validateTopicConfig(values, config, existing);
-  if (refusal !== null || config.differsIn('inheritedValue')) return toApiError(refusal);
-  return toApiError(validateInheritedConfigs(values, config));
+  return toApiError(
+    validateTopicConfig(values, config, existing) ?? validateInheritedConfigs(values, config),
+  );
 }
 
 function toApiError(refusal: ConfigRejection | null): ApiError | null {
