@@ -20,7 +20,7 @@ inputs:
     description: true to run Kafka Connect with its REST API on a free port, or that port
     default: "false"
   strict:
-    description: true to use Apache Kafka's behaviour and defaults where Odradek is more lenient
+    description: true to also use Apache Kafka's waits, timeouts and replica defaults
     default: "false"
   short-waits:
     description: true to shorten the waits for rebalances and pending fetches, also with strict

@@ -16,7 +16,7 @@ var server *odradektest.Server
 
 func TestMain(m *testing.M) {
 	var err error
-	if server, err = odradektest.NewServer(odradektest.WithStrict(), odradektest.WithShortWaits()); err != nil {
+	if server, err = odradektest.NewServer(); err != nil {
 		log.Fatal(err)
 	}
 	defer server.Close()
@@ -28,7 +28,7 @@ func startKafka(t *testing.T) []string {
 	// container, err := kafka.Run(ctx, "confluentinc/confluent-local:7.5.0")
 	// testcontainers.CleanupContainer(t, container)
 	// brokers, err := container.Brokers(ctx)
-	return odradektest.Start(t, odradektest.WithStrict(), odradektest.WithShortWaits()).Addrs
+	return odradektest.Start(t).Addrs
 }
 
 func TestWithTheBrokerOfTestMain(t *testing.T) {

@@ -12,8 +12,6 @@ before(async () => {
   // broker = await new KafkaContainer(image).withEnvironment({ KAFKA_NUM_PARTITIONS: '3' }).start();
   broker = await startBroker({
     port: 0,
-    strict: true,
-    shortWaits: true,
     config: { 'num.partitions': 3 },
   });
   // const brokers = [`${broker.getHost()}:${broker.getMappedPort(9093)}`];

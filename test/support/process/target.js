@@ -23,8 +23,9 @@ class OdradekTarget extends Node {
 
   odradek = () => {
     const args = [launcher, 'start', '--data-dir', this.directory];
-    // The cases expect Apache Kafka's session timeouts, whether or not `CI` is set. A suite's own configs come later.
+    // The cases expect Apache Kafka's responses and session timeouts, whether or not `CI` is set. A suite's own configs come later.
     args.push('--override', 'odradek.group.quick.restart=false');
+    args.push('--override', 'odradek.auto.create.immediate=false');
     if (this.recording !== null) args.push('--record', this.recording);
     if (process.env['RECORD']) args.push('--record-megabytes', process.env['RECORD']);
     if (!this.configs.listeners) args.push('--host', '127.0.0.1', '--port', `${this.ports.broker}`);

@@ -96,8 +96,8 @@ const JAVA_PLUGINS = Object.fromEntries(
 /** The figures of the README. */
 const HEADLINE = {
   Startup: TIMES['Startup, until the first response'],
-  'A test with each of eight clients, in total, with `--strict --short-waits`':
-    TIMES['The same with `--strict --short-waits`'],
+  'A test with each of eight clients, in total':
+    TIMES['An ordinary test with each of eight clients, in total'],
   'Idle memory': TIMES['Idle memory'],
 };
 

@@ -7,34 +7,27 @@ import { until } from '../../../support/until.js';
 import { go, python } from '../installed.js';
 import { tryCase } from '../run-case.js';
 
-const KAFKAS_RESPONSES = ['--strict', '--short-waits'];
 const timeoutMs = 120_000;
 
-/** Each call's name in the line, or null if it succeeds on Apache Kafka 4.4.0. */
+/** Whether each call succeeds on an Apache Kafka 4.4.0 that has been running, and lacks the topic. */
 const CALLS = {
-  'kafka-go-writer': "kafka-go's WriteMessages",
-  'kafka-go-group': "kafka-go's Reader with a GroupID",
-  'kafka-go-offsets': "kafka-go's Client.OffsetFetch",
-  'kafka-go-dial-leader': null,
-  'sarama-producer': null,
-  'franz-go-producer': null,
-  'aiokafka-offsets': "aiokafka's list_consumer_group_offsets()",
-  'aiokafka-consumer': null,
-  'kafka-python-offsets': "kafka-python's list_group_offsets()",
-  'kafka-python-consumer': null,
-  'confluent-producer': null,
+  'kafka-go-writer': false,
+  'kafka-go-group': false,
+  'kafka-go-offsets': true,
+  'kafka-go-dial-leader': true,
+  'sarama-producer': true,
+  'franz-go-producer': true,
+  'aiokafka-offsets': true,
+  'aiokafka-consumer': true,
+  'kafka-python-offsets': true,
+  'kafka-python-consumer': true,
+  'confluent-producer': true,
 };
-
-/**
- * The number of strict runs of which one must fail. kafka-go ignores the error of FindCoordinator, and sends OffsetFetch to any
- * broker. Its call therefore succeeds even in strict mode if a busy machine delays that request until the offsets topic exists.
- */
-const ATTEMPTS_BY_CALL = { 'kafka-go-offsets': 10 };
 
 /** `readers` are the programs of ready.js, whose members start at the end of the log. */
 export async function runHintsSuite(context, readers) {
-  for (const [call, name] of Object.entries(CALLS))
-    await tryCase(context, call, () => checkCall(call, name));
+  for (const [call, succeeds] of Object.entries(CALLS))
+    await tryCase(context, call, () => checkCall(call, succeeds));
   for (const reader of readers)
     await tryCase(context, `${reader[0]}-skips`, () => checkSkips(reader));
 }
@@ -46,23 +39,16 @@ function runCall(call, options, exitCode) {
   return run(process.execPath, args, { exitCode, timeoutMs });
 }
 
-async function checkCall(call, name) {
-  const output = await runCall(call, [], 0);
-  if (name === null) {
+async function checkCall(call, succeeds) {
+  const output = await runCall(call, [], succeeds ? 0 : 1);
+  if (succeeds) {
     assert.doesNotMatch(output, /^odradek:/m);
     return;
   }
-  assert.ok(output.includes(`used ${name}`), output);
-  await expectFailure(call, ATTEMPTS_BY_CALL[call] ?? 1);
-  const topicOption = /--topic \w+/.exec(output)?.[0].split(' ');
-  if (topicOption !== undefined) await runCall(call, [...KAFKAS_RESPONSES, ...topicOption], 0);
-}
-
-function expectFailure(call, attempts) {
-  return runCall(call, KAFKAS_RESPONSES, 1).catch((error) => {
-    if (attempts === 1 || !error.message.includes(': ended with 0\n')) throw error;
-    return expectFailure(call, attempts - 1);
-  });
+  for (const advised of ['--topic orders', '--override odradek.auto.create.immediate=true']) {
+    assert.ok(output.includes(advised), output);
+    await runCall(call, advised.split(' '), 0);
+  }
 }
 
 /** Each group has one topic with its own name, and a record from before its members start. */

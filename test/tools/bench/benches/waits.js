@@ -1,7 +1,7 @@
 // Measures an ordinary test with each of eight clients and their default settings: create a topic, receive a record in
 // a new group, and close. Each broker has the defaults with which a developer starts it. Odradek must recognize
 // a library to shorten its wait, so each test also runs with a client id that all libraries share. The sums are also
-// measured with the options that the manual recommends for CI.
+// measured in strict mode with short waits.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { usualLauncher } from '../broker.js';
 import { driverPath } from '../load.js';
@@ -12,7 +12,7 @@ import { CLIENTS, Consumers, OLDER_SARAMA } from '../waits/consumers.js';
 /** A test that takes longer is only waiting, so the next one starts beside it. */
 const STAGGER_MS = 500;
 const KAFKA_DEFAULTS = { 'group.initial.rebalance.delay.ms': '3000' };
-const FOR_CI = ['--strict', '--short-waits'];
+const STRICT = ['--strict', '--short-waits'];
 const LIBRARIES = [...CLIENTS, OLDER_SARAMA];
 const withId = (client) => `${client} with a client id`;
 /** The library and the client id of each test, by its label. */
@@ -105,7 +105,7 @@ export async function run(bench) {
   const strictTimes = new Map(
     kinds.includes('odradek') && !kinds.includes('other')
       ? [
-          ['odradek', await measureOn(bench, 'odradek', FOR_CI)],
+          ['odradek', await measureOn(bench, 'odradek', STRICT)],
           ...[...timesByKind].filter(([kind]) => kind === 'kafka'),
         ]
       : [],
@@ -121,9 +121,9 @@ export async function run(bench) {
   }
   for (const [kind, times] of strictTimes) {
     for (const client of [...TESTS.keys()].filter((it) => kind === 'odradek' && !times.has(it)))
-      report.note(`${client} does not finish with ${FOR_CI.join(' ')}.`);
+      report.note(`${client} does not finish with ${STRICT.join(' ')}.`);
     for (const [label, clients] of Object.entries(SUMS))
-      addSum(report, kind, `${label}, ${FOR_CI.join(' ')}`, times, clients, 0.066);
+      addSum(report, kind, `${label}, ${STRICT.join(' ')}`, times, clients, 0.066);
   }
   const onKfake = CLIENTS.filter((client) => timesByKind.get('kfake')?.has(client));
   for (const kind of onKfake.length === 0 ? [] : ['odradek', 'kfake'])

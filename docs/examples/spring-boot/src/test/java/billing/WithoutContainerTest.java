@@ -14,7 +14,7 @@ import org.springframework.test.context.DynamicPropertySource;
 /** A test that had a {@code KafkaContainer}. The broker ends with the JVM, so it outlives Spring's cached context. */
 @SpringBootTest
 class WithoutContainerTest {
-    static TestBroker kafka = TestBroker.options().strict().shortWaits().start();
+    static TestBroker kafka = TestBroker.options().start();
 
     @DynamicPropertySource
     static void kafkaProperties(DynamicPropertyRegistry registry) {
