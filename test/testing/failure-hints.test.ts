@@ -141,6 +141,36 @@ it.each([
   expect(hints.findings(null).errors).toHaveLength(count);
 });
 
+it.each([
+  ['a group', 'a write', true, 'written', 1],
+  ['a group', 'a fetch', true, 'fetched', 0],
+  ['a writer', 'its write', false, 'written', 0],
+] as const)(
+  "counts kafka-go's error for %s on a new topic after %s",
+  (_, __, isOfConsumer, kind, count) => {
+    const hints = new Hints();
+    const sender = { clientId: '', library: 'kafka-go', connection: '1', principal: '' } as const;
+    const metadata = { ...sender, apiKey: ApiKey.Metadata, group: null };
+    hints.add({
+      ...metadata,
+      kind: 'error',
+      errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+      topic: 'orders',
+      partition: null,
+      message: null,
+      isRetriedHere: false,
+      isOfConsumer,
+      mayCreateTopics: true,
+      wallMs: 0,
+    });
+    hints.add({ ...metadata, kind: 'success', topics: ['orders'] });
+    expect(hints.findings(null).errors).toHaveLength(1);
+    const offsets = [{ topic: 'orders', partition: 0, offset: 0 }];
+    hints.add({ ...sender, kind, offsets });
+    expect(hints.findings(null).errors).toHaveLength(count);
+  },
+);
+
 it("names an error with the broker's message", async () => {
   expect(await causesOf('invalidConfig')).toEqual([
     expect.stringMatching(

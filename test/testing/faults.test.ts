@@ -382,11 +382,11 @@ describe('waiting for a hit', () => {
   });
 });
 
-it("reproduces Kafka's first response for an auto-created topic", () => {
+it('reports an existing topic as missing in one Metadata response', () => {
   const errorOf = (name: string): number =>
     sim.request(connection, 'Metadata', 12, { topics: [{ name }], allowAutoTopicCreation: true })
       .topics[0]!.errorCode;
-  expect(errorOf('at-once')).toBe(ErrorCode.NONE);
+  createSimTopic(sim, connection, 'later');
   faults.add({ api: 'Metadata', topic: 'later', error: 'UNKNOWN_TOPIC_OR_PARTITION', times: 1 });
   expect([errorOf('later'), errorOf('later')]).toEqual([
     ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,

@@ -34,6 +34,31 @@ it('strict mode leaves timeouts and replication at the defaults of Apache Kafka,
   }
 });
 
+it.each([
+  [{}, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
+  [{ strict: false }, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
+  [{ config: { 'odradek.strict': false } }, ErrorCode.NONE],
+  [{ strict: true, config: { 'odradek.auto.create.immediate': true } }, ErrorCode.NONE],
+])(
+  'a test broker with %j gives error %i to the request that creates a topic',
+  async (options, code) => {
+    await using kafka = await startTestBroker(options);
+    expect(await autoCreate(kafka.bootstrapServers)).toBe(code);
+  },
+);
+
+it.each([
+  ['', '', ErrorCode.NONE],
+  ['', 'true', ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
+  ['--testing', '', ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
+])('odradek start %s with CI=%s gives error %i to that request', async (flag, CI, code) => {
+  const args = ['start', '--memory', '--port=0', ...(flag ? [flag] : [])];
+  const [address] = await new Odradek(args, {
+    env: { ...process.env, CI, GITHUB_ACTIONS: '' },
+  }).serving();
+  expect(await autoCreate(address!)).toBe(code);
+});
+
 it('the helpers of a strict test broker work', async () => {
   await using kafka = await startTestBroker({ strict: true, timeoutMs: 30_000 });
   expect(await autoCreate(kafka.bootstrapServers)).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);

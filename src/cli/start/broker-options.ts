@@ -91,7 +91,7 @@ function addNodeOptions(command: Command, isTemporary: boolean): Command {
     )
     .option('--tls', 'require TLS, with a generated CA whose path is printed at startup')
     .option('-o, --override <key=value>', 'set a broker config; may be repeated', collect, [])
-    .option('--strict', "use Apache Kafka's behaviour and defaults where Odradek is more lenient")
+    .option('--strict', "also use Apache Kafka's waits, timeouts and replica defaults")
     .option('--short-waits', "shorten Kafka's rebalance and Fetch waits, also with --strict")
     .option(
       '--kafka-version <version>',

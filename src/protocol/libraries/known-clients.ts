@@ -41,6 +41,8 @@ type Trait =
   | 'failsCommitsLocally'
   /** It retries a Metadata request on the same connection, and all its producers and consumers have their own. */
   | 'keepsConnection'
+  /** It does not repeat a call whose Metadata request has created a topic, although its later requests succeed. */
+  | 'abandonsNewTopics'
   /** It keeps its positions in a rebalance, even with an eager assignor. */
   | 'keepsPositions';
 
@@ -198,7 +200,12 @@ const CLIENTS: Readonly<Record<ClientLibrary, Row>> = {
     // Its Writer is the only common client that has no id by default.
     isUnnamed: (version, clientId) => version === KAFKA_GO_HANDSHAKE && clientId === '',
     signature: KAFKA_GO,
-    traits: ['keepsRevokedRecords', 'gainsFromEarlyResponses', 'logsEmptyResponses'],
+    traits: [
+      'keepsRevokedRecords',
+      'gainsFromEarlyResponses',
+      'logsEmptyResponses',
+      'abandonsNewTopics',
+    ],
     terms: {
       earliest: 'StartOffset: FirstOffset',
       allAcks: 'RequiredAcks: RequireAll',

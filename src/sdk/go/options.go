@@ -50,8 +50,8 @@ func WithPorts(ports ...int) Option {
 	return func(s *settings) { s.ports = "--ports=" + strings.Join(texts, ",") }
 }
 
-// WithStrict enables strict mode: clients see Apache Kafka's behaviour and defaults where Odradek is otherwise faster
-// or more lenient, such as topic auto-creation and the initial rebalance delay.
+// WithStrict enables strict mode: the broker also has Apache Kafka's waits, timeouts and replica defaults, such as
+// the initial rebalance delay.
 func WithStrict() Option {
 	return withArgs("--strict")
 }

@@ -33,8 +33,8 @@ export type StartClusterOptions = ServiceOptions & {
    */
   readonly config?: ConfigOptions;
   /**
-   * Strict mode: clients see Apache Kafka's behaviour and defaults where Odradek is otherwise faster or more lenient,
-   * such as topic auto-creation and the initial rebalance delay. Default: false.
+   * Strict mode: brokers also have Apache Kafka's waits, timeouts and replica defaults, such as the initial rebalance delay.
+   * Default: false, which still gives Kafka's responses.
    */
   readonly strict?: boolean;
   /**

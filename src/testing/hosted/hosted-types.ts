@@ -25,7 +25,7 @@ export type HostedBrokerOptions<Values extends TopicValues = TopicValues> = {
   readonly brokers?: number;
   /** Broker configs, such as `{ 'num.partitions': 3 }`. Default: none. */
   readonly config?: ConfigOptions;
-  /** Uses Apache Kafka's behaviour and defaults where Odradek is faster or more lenient. Default: false. */
+  /** Also uses Apache Kafka's waits, timeouts and replica defaults. Default: false. */
   readonly strict?: boolean;
   /** Shortens the waits for rebalances and pending fetches, also in strict mode. */
   readonly shortWaits?: boolean;

@@ -25,6 +25,7 @@ describe('rpk redpanda start', () => {
     );
     expect(config.isStandalone).toBe(true);
     expect(config.nodeId).toBe(0);
+    expect(config.createsImmediately).toBe(true);
     expect(config.listeners).toMatchObject([{ host: '0.0.0.0', port: 9092 }]);
     expect(config.adminListener).toEqual({ host: '0.0.0.0', port: 9644 });
     expect(registries).toMatchObject([{ host: '0.0.0.0', port: 8081 }]);

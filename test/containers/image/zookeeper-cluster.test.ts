@@ -33,6 +33,16 @@ function printedLines(message: string): Variables {
   );
 }
 
+it('only a container with ZooKeeper reports a new topic as Kafka with ZooKeeper does', () => {
+  const modesOf = (variables: Variables): boolean[] => {
+    const config = configOf(variables);
+    return [config.boolean('odradek.strict.zookeeper'), config.createsImmediately];
+  };
+  expect(modesOf(broker(1, 'kafka'))).toEqual([true, false]);
+  expect(modesOf({})).toEqual([false, false]);
+  expect(modesOf({ KAFKA_ODRADEK_AUTO_CREATE_IMMEDIATE: 'true' })).toEqual([false, true]);
+});
+
 function refusalOf(variables: Variables): string {
   try {
     configOf(variables);

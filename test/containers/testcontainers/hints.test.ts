@@ -24,6 +24,7 @@ it('names the last error and the skipped records of removed containers, and keep
   const output = await run.end(3);
   expect(output.split('the command failed. Possible causes:\n')[1]!.trim().split('\n')).toEqual([
     expect.stringContaining('group billing (client kafkajs) started at the end of orders-0'),
-    '  client kafkajs requested topic orders, which did not exist: create the topic first',
+    '  client kafkajs requested topic orders, which did not exist: create the topic first. ' +
+      'For a suite that was written for ZooKeeper or Redpanda, add --override odradek.auto.create.immediate=true',
   ]);
 });

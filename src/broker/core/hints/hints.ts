@@ -64,6 +64,7 @@ export class Hints {
         return;
       case 'written':
         for (const it of [received, skips, uncommitted]) it.onWritten(event);
+        errors.onUsed(event);
         typos.onIntended(event.offsets.map(({ topic }) => topic));
         return;
       case 'writerClosed':
@@ -126,6 +127,7 @@ export class Hints {
         return;
       case 'fetched':
         for (const it of [skips, readers]) it.onFetched(event);
+        this.errors.onUsed(event);
         for (const it of event.offsets) received.onStart(it.topic, it.partition, it.offset);
         return;
       case 'received':

@@ -5,7 +5,13 @@
 import { RecentItems } from '../../../base/collections/recent-items.ts';
 import { ApiKey } from '../../../protocol/api-keys.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
-import { ENTRIES_MAX, type ErrorEvent, type SuccessEvent } from './client-events.ts';
+import { hasTrait } from '../../../protocol/libraries/known-clients.ts';
+import {
+  ENTRIES_MAX,
+  type ErrorEvent,
+  type OffsetsEvent,
+  type SuccessEvent,
+} from './client-events.ts';
 
 const ERRORS_MAX = 200;
 const PROMPT_CLOSE_MS = 1000;
@@ -98,6 +104,8 @@ type LastError = { readonly error: ErrorEvent; isOpen: boolean; hasClosedPromptl
 
 export class LastErrors {
   private readonly byConnection: RecentItems<LastError> = new RecentItems(ERRORS_MAX);
+  /** By topic, the error of a call that has created it and is not retried. Only a later use of the topic ends it. */
+  private readonly abandoned: RecentItems<ErrorEvent> = new RecentItems(ERRORS_MAX);
   private readonly deletedTopics: RecentItems<string> = new RecentItems(ENTRIES_MAX);
 
   onError(error: ErrorEvent): void {
@@ -105,8 +113,20 @@ export class LastErrors {
     const isExpected =
       error.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION &&
       this.deletedTopics.find(error.topic ?? '') !== undefined;
-    if (!isExpected)
-      this.byConnection.put(error.connection, { error, isOpen: true, hasClosedPromptly: false });
+    if (isExpected) return;
+    this.byConnection.put(error.connection, { error, isOpen: true, hasClosedPromptly: false });
+    if (error.mayCreateTopics && error.topic !== null && error.partition === null)
+      if (hasTrait(error.library, 'abandonsNewTopics')) this.abandoned.put(error.topic, error);
+  }
+
+  onUsed({ kind, clientId, offsets }: OffsetsEvent): void {
+    for (const { topic } of offsets) {
+      const error = this.abandoned.find(topic);
+      if (error === undefined) continue;
+      // A group that has no partitions stays so when a producer writes.
+      const isOwn = error.isOfConsumer ? kind === 'fetched' : error.clientId === clientId;
+      if (isOwn) this.abandoned.delete(topic);
+    }
   }
 
   onSuccess(success: SuccessEvent): void {
@@ -123,12 +143,16 @@ export class LastErrors {
   }
 
   onDeleteTopics(topics: readonly string[]): void {
-    for (const topic of topics) this.deletedTopics.put(topic, topic);
+    for (const topic of topics) {
+      this.deletedTopics.put(topic, topic);
+      this.abandoned.delete(topic);
+    }
   }
 
   /** Forgets the errors, but not the deleted topics. */
   clear(): void {
     this.byConnection.clear();
+    this.abandoned.clear();
   }
 
   listDeletedTopics(): Set<string> {
@@ -137,7 +161,11 @@ export class LastErrors {
 
   /** Returns the errors, oldest first. */
   list(): ListedError[] {
-    return Array.from(this.byConnection.values(), ({ error, hasClosedPromptly }) => ({
+    const abandoned = Array.from(this.abandoned.values(), (error) => ({
+      error,
+      hasClosedPromptly: false,
+    }));
+    return [...abandoned, ...this.byConnection.values()].map(({ error, hasClosedPromptly }) => ({
       ...error,
       hasClosedPromptly,
     }));

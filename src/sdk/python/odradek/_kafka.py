@@ -52,7 +52,7 @@ def start(
     :param brokers: The number of brokers. The default is one, or as many as `ports` or `snapshot` has.
     :param ports: The client port of each broker, where 0 selects a free port. The default is free ports.
     :param config: Broker configs, such as ``{"num.partitions": 3}``.
-    :param strict: Whether clients see Apache Kafka's behaviour and defaults where Odradek is faster or more lenient.
+    :param strict: Whether the broker also has Apache Kafka's waits, timeouts and replica defaults.
     :param short_waits: Whether to shorten the waits for rebalances and pending fetches, also in strict mode.
     :param kafka_version: An Apache Kafka release, such as ``"3.6"``. Clients get only its APIs and features.
     :param schema_registry: Whether to start the schema registry.
