@@ -25,8 +25,10 @@ export async function send(topic, values) {
   await producer.send({ topic, messages }).finally(() => producer.disconnect());
 }
 
-/** Starts a consumer in a group that is named after the topic. It stops when the test ends. */
+/** Creates the topic if necessary, and starts a consumer in a group that is named after it. It stops when the test ends. */
 export async function consume(context, topic, optionsOf) {
+  const admin = kafka.admin();
+  await admin.createTopics({ topics: [{ topic }] }).finally(() => admin.disconnect());
   const consumer = kafka.consumer({ groupId: `${topic}-service` });
   context.after(() => consumer.disconnect());
   await consumer.subscribe({ topics: [topic], fromBeginning: true });

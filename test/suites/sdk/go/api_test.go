@@ -306,6 +306,19 @@ func TestShortWaitsRemoveTheRebalanceDelayOfStrictMode(t *testing.T) {
 	equal(t, *response.Resources[0].Configs[0].Value, "0")
 }
 
+func TestOnlyImmediateCreationReturnsATopicToTheRequestThatCreatesIt(t *testing.T) {
+	errorCode := func(options ...odradektest.Option) int16 {
+		metadata := kmsg.NewPtrMetadataRequest()
+		metadata.AllowAutoTopicCreation = true
+		metadata.Topics = []kmsg.MetadataRequestTopic{{Topic: kmsg.StringPtr("new")}}
+		response, err := metadata.RequestWith(t.Context(), connect(t, odradektest.Start(t, options...)))
+		equal(t, err, nil)
+		return response.Topics[0].ErrorCode
+	}
+	equal(t, errorCode(patient), kerr.UnknownTopicOrPartition.Code)
+	equal(t, errorCode(patient, odradektest.WithConfig("odradek.auto.create.immediate", "true")), 0)
+}
+
 func TestStrictClusterWithPortsLogsMistakes(t *testing.T) {
 	recorder := &logRecorder{T: t}
 	kafka := odradektest.Start(recorder, patient, odradektest.WithStrict(), odradektest.WithPorts(0, 0),

@@ -287,6 +287,13 @@ def test_a_strict_cluster_has_the_replication_factor_of_apache_kafka(kafka):
     assert (len(kafka.brokers), len(cluster.topics["orders"].partitions[0].replicas)) == (2, 1)
 
 
+@pytest.mark.parametrize("config", [{}, {"odradek.auto.create.immediate": True}])
+def test_only_immediate_creation_returns_a_topic_to_the_request_that_creates_it(config):
+    with odradek.start(config=config, timeout=60) as kafka:
+        topic = Producer({"bootstrap.servers": kafka.bootstrap_servers}).list_topics("new", timeout=60).topics["new"]
+    assert (topic.error is None) == bool(config)
+
+
 @pytest.mark.kafka(strict=True, short_waits=True)
 def test_short_waits_remove_the_rebalance_delay_of_strict_mode(kafka):
     admin = AdminClient({"bootstrap.servers": kafka.bootstrap_servers})

@@ -10,10 +10,14 @@ import java.net.Proxy;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import odradek.junit.EmbeddedOdradek;
 import odradek.junit.TestBroker;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.PartitionInfo;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Test;
 
 /** Starts a broker with the options for services and security, and uses what each provides. */
@@ -45,6 +49,22 @@ class OptionsTest {
             assertThat(caFile).exists();
         }
         assertThat(caFile.getParent()).doesNotExist();
+    }
+
+    @Test
+    void onlyImmediateCreationReturnsATopicToTheRequestThatCreatesIt() {
+        try (TestBroker plain = TestBroker.options().start();
+            TestBroker immediate = TestBroker.options().config("odradek.auto.create.immediate", true).start()) {
+            assertThat(partitionsOfNewTopic(plain)).isEmpty();
+            assertThat(partitionsOfNewTopic(immediate)).hasSize(1);
+        }
+    }
+
+    static List<PartitionInfo> partitionsOfNewTopic(TestBroker kafka) {
+        Map<String, Object> config = Map.of("bootstrap.servers", kafka.bootstrapServers());
+        try (var consumer = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
+            return consumer.partitionsFor("new");
+        }
     }
 
     @Test
