@@ -62,7 +62,7 @@ it.each<[string, Options, object, boolean]>([
     await consumer.connect();
     await expect(consumer.subscribe({ topic: 'orders' })).rejects.toThrow('does not host');
     await consumer.disconnect();
-    await kafka.createTopic('orders').catch(() => {});
+    await kafka.produce('orders', []).catch(() => {});
     const { message } = await kafka.records('bills', { count: 1, timeoutMs: 1 }).catch((it) => it);
     expect(message).toContain('requested topic orders');
     expect(message.includes('odradek.auto.create.immediate=true')).toBe(helps);

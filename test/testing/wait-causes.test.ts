@@ -93,7 +93,9 @@ it('names a poison record in a cluster, until the group has committed beyond it'
 });
 
 it('does not take a topic for a typo if a consumer has received the records of the similar one', async () => {
-  await using kafka = await startTestBroker({ topics: { purchases: {} } });
+  // KafkaJS reads a topic that its subscription has created only if it gets that topic at once.
+  const config = { 'odradek.auto.create.immediate': true };
+  await using kafka = await startTestBroker({ topics: { purchases: {} }, config });
   const client = kafkaAt(kafka.bootstrapServers);
   await mistakes.misspelledTopic(client);
   expect(await blamedBy(kafka.records('bills', ONE))).toEqual(['loyalty']);

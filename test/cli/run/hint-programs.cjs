@@ -171,6 +171,7 @@ const programs = {
   /** The second member is late, but the records are written afterwards. */
   async twoMembersThenRecords(kafka, secondTopic = TOPIC) {
     await withAdmin(kafka, create);
+    await withAdmin(kafka, (admin) => admin.createTopics({ topics: [{ topic: 'refunds' }] }));
     const members = [await subscribed(kafka), await subscribed(kafka, { topic: secondTopic })];
     for (const member of members) await fetching(member);
     if (secondTopic === TOPIC) {

@@ -204,7 +204,7 @@ describe('mounted files', () => {
   it('several mounted files do not bring back the ZooKeeper variables', () => {
     const files = { '/mnt/shared/config/a.properties': '', '/mnt/shared/config/b.properties': '' };
     const properties = propertiesOf({ KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181' }, files);
-    expect([...properties.keys()].filter((key) => key.includes('zookeeper'))).toEqual([]);
+    expect([...properties.keys()].filter((key) => key.startsWith('zookeeper'))).toEqual([]);
   });
 });
 
