@@ -137,7 +137,10 @@ class Player {
         response.headers.location,
       ]);
       expect(
-        comparableBody(path, actual.json && JSON.parse(withoutChecksums(actual.text))),
+        comparableBody(
+          path,
+          actual.json && JSON.parse(withoutChecksums(actual.text), withoutOwnSettings),
+        ),
         label,
       ).toEqual(comparableBody(path, expected));
       if (actual.json !== undefined)
@@ -189,6 +192,13 @@ class Player {
 /** The offsets of the FileStream source have a checksum besides Java's position. */
 function withoutChecksums(text: string): string {
   return text.replace(/"checksum":"[\d:]+",|,"checksum":"[\d:]+"/g, '');
+}
+
+/** Removes the two settings that the FileStream source has besides Java's from a list of definitions or values. */
+function withoutOwnSettings(_: string, json: Json): Json {
+  const isOwn = (it: Json) =>
+    ['charset', 'behavior.on.invalid.bytes'].includes((it?.definition ?? it)?.name);
+  return Array.isArray(json) ? json.filter((it) => !isOwn(it)) : json;
 }
 
 /** Java prints a map in the order of its hash table. */
