@@ -1,6 +1,5 @@
 /** Defines `odradek run` and its options. */
 
-import { existsSync } from 'node:fs';
 import { type Command, InvalidArgumentError } from 'commander';
 import { withoutCommands } from '../../base/text/workflow-commands.ts';
 import { SHORT_WAITS_VARIABLE } from '../../start/short-waits.ts';
@@ -79,10 +78,7 @@ function explainDroppedSeparator(run: Command): void {
     ({ optional, long }) =>
       optional && argv.some((it, at) => it === long && /^[^-\d]/.test(argv[at + 1] ?? '')),
   );
-  if (argv.includes('--') && !takesWord) return;
-  run.showHelpAfterError(POWERSHELL_HINT).on('option:compose', (file: string | null) => {
-    if (file && !existsSync(file)) run.error(`error: the Compose file ${file} does not exist`);
-  });
+  if (takesWord || !argv.includes('--')) run.showHelpAfterError(POWERSHELL_HINT);
 }
 
 function collectVariable(text: string, previous: readonly Variable[] = []): Variable[] {
