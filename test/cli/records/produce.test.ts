@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { TOPIC_BACKOFFS_MS } from '../../../src/client/retries.ts';
 import { startTestBroker } from '../../../src/testing/index.ts';
 import { runCommand } from '../run-command.ts';
 
@@ -6,8 +7,9 @@ it('retries a topic without a leader, but fails for a missing topic without auto
   const config = { 'auto.create.topics.enable': false };
   await using kafka = await startTestBroker({ config, topics: { orders: {} } });
   const produce = ['produce', '-b', kafka.bootstrapServers];
-  // One metadata lookup makes this many attempts.
-  kafka.faults.add({ api: 'Metadata', error: 'LEADER_NOT_AVAILABLE', topic: 'orders', times: 21 });
+  // One metadata lookup makes an attempt for each backoff.
+  const times = TOPIC_BACKOFFS_MS.length + 1;
+  kafka.faults.add({ api: 'Metadata', error: 'LEADER_NOT_AVAILABLE', topic: 'orders', times });
   const { stderr } = await runCommand([...produce, 'orders', 'a']);
   expect(stderr).toBe(
     'retrying: topic orders: LEADER_NOT_AVAILABLE\n1 record to orders-0 at offset 0\n',

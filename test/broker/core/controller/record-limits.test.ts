@@ -81,8 +81,8 @@ describe('the limit on records per request', () => {
   });
 
   it('the limit on records per request applies to UpdateFeatures, where a repeated feature counts once', () => {
-    const controller = new ControllerHarness();
-    // Every node supports an unknown feature at level 0.
+    const controller = new ControllerHarness({ 'odradek.kafka.version': '3.9' });
+    // Only Kafka 3 accepts an unknown feature at level 0.
     const names = many(RECORDS_MAX + 1, (i) => `f${i}`);
     expect(updateFeatures(controller, names)).toBe(TOO_MANY);
     expect(controller.records).toEqual([]);
