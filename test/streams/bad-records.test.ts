@@ -88,7 +88,7 @@ it('a join accepts two codecs that give the same bytes', () => {
 });
 
 it('flatMapValues fails a record for which it gets a string, and splits the advised list', async () => {
-  const valuesOf = async (mapper) => {
+  const valuesOf = async (mapper: (line: string) => Iterable<string>) => {
     const app = streams('app');
     app.stream(input).flatMapValues(mapper).to(output);
     const test = app.test();

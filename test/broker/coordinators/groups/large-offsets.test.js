@@ -7,7 +7,7 @@ import { createTopicRequest } from '../../../support/create-topic.ts';
 const LONG_MAX = 2n ** 63n - 1n;
 const INEXACT = [2n ** 53n + 1n, LONG_MAX - 1n, -(2n ** 53n) - 1n];
 
-let sim: SimBroker;
+let sim;
 beforeEach(() => {
   sim = new SimBroker();
   sim.requestOnce('CreateTopics', 7, createTopicRequest('orders'));

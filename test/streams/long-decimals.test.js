@@ -131,7 +131,7 @@ describe('a long decimal', () => {
 
   it('keeps its digits with a JSON Schema of a registry', async () => {
     const registry = schemaRegistry({ url: 'mock://long-decimals' });
-    const options = { type: 'JSON', schema: { type: 'object' } } as const;
+    const options = { type: 'JSON', schema: { type: 'object' } };
     const codec = await registry.codec('orders', options);
     const record = Buffer.concat([codec.encode({}).subarray(0, 5), Buffer.from(ORDER)]);
     const app = streams('decimals');
