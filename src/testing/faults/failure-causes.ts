@@ -6,8 +6,9 @@ import {
   causeLines,
   type PossibleCause,
   possibleCauses,
+  renderCause,
 } from '../../broker/core/hints/possible-causes.ts';
-import { type Advice, renderFinding } from '../../broker/core/why/finding.ts';
+import type { Advice } from '../../broker/core/why/finding.ts';
 import type { ProcessView } from '../../broker/inspect/process-view.ts';
 import { localFacts } from '../../broker/inspect/why.ts';
 import { nowMs } from '../../platform/real-time.ts';
@@ -70,7 +71,7 @@ export class FailureCauses {
     const ownCount = others[0] === causes[0] ? count - 1 : count;
     const chosen = [...own.slice(0, ownCount), ...others].slice(0, count);
     this.toldByName.put(name, [...told, ...chosen.map(({ id }) => id)]);
-    return chosen.map((it) => renderFinding(it, LIBRARY_ADVICE));
+    return chosen.map((it) => renderCause(it, LIBRARY_ADVICE));
   }
 
   private find(name: string, isWait: boolean): PossibleCause[] {

@@ -1,6 +1,5 @@
 /** Derives from the client events of one cluster where a test's result may not be what it seems. Its memory is bounded. */
 import { unreachable } from '../../../base/assert.ts';
-import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { ClusterFacts } from '../why/node-facts.ts';
 import type {
   ClientEvent,
@@ -11,14 +10,13 @@ import type {
 import { GroupReaders } from './group-readers.ts';
 import { LastErrors, type ListedError } from './last-errors.ts';
 import { LateMembers } from './late-members.ts';
-import { MisspelledTopics, type Misspelling, missingTopicOf } from './misspelled-topics.ts';
+import { MisspelledTopics, type Misspelling } from './misspelled-topics.ts';
 import { ReceivedRecords } from './received-records.ts';
 import { type Skip, SkippedRecords } from './skipped-records.ts';
 import { type UncommittedRecord, UncommittedRecords } from './uncommitted-records.ts';
 
-/** `likelyTopic` is the intended name of a missing topic that looks misspelled. */
-type WithLikelyTopic<Hint> = Hint & { readonly likelyTopic: string | null };
-export type LastResponse = WithLikelyTopic<ListedError>;
+/** `likelyTopicOf` belongs to the error's cluster, because the findings of several clusters can be merged. */
+export type LastResponse = ListedError & Pick<HintFindings, 'likelyTopicOf'>;
 
 /** Each list has its oldest entry first. */
 export type HintFindings = {
@@ -78,17 +76,9 @@ export class Hints {
   /** `facts` has the cluster's topics as they are now, including those that no client has touched. */
   findings(facts: ClusterFacts | null): HintFindings {
     const topics = facts?.nodes.flatMap((it) => it.topics) ?? [];
-    const likelyTopicOf = (topic: string): string | null =>
-      this.typos.findLikelyTopic(topic, topics);
+    const likelyTopicOf = this.typos.likelyTopics(topics);
     return {
-      errors: this.errors.list().map((it) => {
-        const isMissing =
-          it.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION || missingTopicOf(it) !== null;
-        return {
-          ...it,
-          likelyTopic: isMissing && it.topic !== null ? likelyTopicOf(it.topic) : null,
-        };
-      }),
+      errors: this.errors.list().map((it) => ({ ...it, likelyTopicOf })),
       skips: this.skips.list(),
       lateMembers: this.lateMembers.list(),
       misspellings: this.typos.list(this.received.unreadTopics(topics)),

@@ -3,7 +3,7 @@
  * nor written to it, and another topic has a similar name.
  */
 import { RecentItems } from '../../../base/collections/recent-items.ts';
-import { likelyName } from '../../../base/text/nearest-word.ts';
+import { likelyNames } from '../../../base/text/nearest-word.ts';
 import { ApiKey } from '../../../protocol/api-keys.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { TOPIC_TYPOS_MAX } from '../why/finding.ts';
@@ -15,7 +15,7 @@ import {
   type JoinEvent,
 } from './client-events.ts';
 
-/** Each of these topics is compared with all others. */
+/** Bounds the search for typos, which a report needs before it can rank its causes. */
 const REQUESTS_MAX = 200;
 
 export type Misspelling = Request & { readonly likelyTopic: string };
@@ -73,18 +73,21 @@ export class MisspelledTopics {
 
   /** Returns the subscriptions whose likely topic is one of `unreadTopics`. */
   list(unreadTopics: ReadonlySet<string>): Misspelling[] {
+    const findLikely = likelyNames(() => unreadTopics, TOPIC_TYPOS_MAX);
     return [...this.requests.values()].flatMap((request) => {
       if (request.isCreated && request.group === null) return [];
-      const likelyTopic = likelyName(request.topic, unreadTopics, TOPIC_TYPOS_MAX);
+      const likelyTopic = findLikely(request.topic);
       return likelyTopic === null ? [] : [{ ...request, likelyTopic }];
     });
   }
 
-  /** Returns the likely name of a topic that was missing, whether or not that one has records. */
-  findLikelyTopic(topic: string, current: readonly TopicFacts[]): string | null {
-    if (this.intended.find(topic) !== undefined) return null;
-    const existing = current.map(({ name }) => name).filter((it) => !this.requests.find(it));
-    return likelyName(topic, new Set([...this.intended.values(), ...existing]), TOPIC_TYPOS_MAX);
+  /** Returns a function that finds the likely name of a topic that was missing, whether or not that one has records. */
+  likelyTopics(current: readonly TopicFacts[]): (topic: string) => string | null {
+    const findLikely = likelyNames(() => {
+      const existing = current.map(({ name }) => name).filter((it) => !this.requests.find(it));
+      return new Set([...this.intended.values(), ...existing]);
+    }, TOPIC_TYPOS_MAX);
+    return (topic) => (this.intended.find(topic) === undefined ? findLikely(topic) : null);
   }
 
   private note(request: Request): void {

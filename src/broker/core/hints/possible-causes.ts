@@ -96,6 +96,8 @@ export type PossibleCause = Finding & {
   /** Identifies the problem, also when its sentence changes with time. */
   readonly id: string;
   readonly rank: number;
+  /** Returns the finding with a suggestion for its missing topic. That search is worth its cost only for a printed cause. */
+  readonly withSuggestion?: () => Finding;
 };
 
 export type Evidence = {
@@ -156,10 +158,14 @@ export function possibleCauses(evidence: Evidence): PossibleCause[] {
 }
 
 /** Returns a line for each of the first causes, and one that counts the others. */
-export function causeLines(causes: readonly Finding[], advice: Advice): string[] {
-  const lines = causes.slice(0, LISTED_MAX).map((it) => renderFinding(it, advice));
+export function causeLines(causes: readonly PossibleCause[], advice: Advice): string[] {
+  const lines = causes.slice(0, LISTED_MAX).map((it) => renderCause(it, advice));
   const omittedCount = causes.length - lines.length;
   return omittedCount === 0 ? lines : [...lines, `… and ${numberText(omittedCount)} more`];
+}
+
+export function renderCause(cause: PossibleCause, advice: Advice): string {
+  return renderFinding(cause.withSuggestion?.() ?? cause, advice);
 }
 
 /** Returns the id that a finding has as a possible cause. */
@@ -223,9 +229,10 @@ function causeOfReason(
     // Only a deleted topic is known by its id alone.
     if (topic === '' || deletedTopics.has(topic)) return null;
     if (group === undefined) return causeOf(reason, rank);
-    const likelyTopic = likelyTopicOf(topic);
-    const finding = missingTopicFinding(`group ${formatName(group)}`, topic, { likelyTopic });
-    return causeOf({ ...finding, group }, rank);
+    const findingOf = (likelyTopic: string | null): Finding =>
+      missingTopicFinding(`group ${formatName(group)}`, topic, { likelyTopic });
+    const withSuggestion = (): Finding => findingOf(likelyTopicOf(topic));
+    return { ...causeOf({ ...findingOf(null), group }, rank), withSuggestion };
   }
   const isAboutOne = group !== undefined || response !== undefined || reason.record !== undefined;
   return causeOf(reason, rank, isAboutOne ? idOf(reason) : sentence);
@@ -237,12 +244,15 @@ function causeOfError(
   reasons: readonly Reason[],
   isMissing: (topic: string) => boolean,
 ): PossibleCause {
-  const { clientId, errorCode, topic, likelyTopic } = error;
+  const { clientId, errorCode, topic, likelyTopicOf } = error;
   const isGone = errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && isMissing(topic ?? '');
   if (topic !== null && (isGone || missingTopicOf(error) !== null)) {
     const isPast = !isMissing(topic);
-    const options = { isPast, likelyTopic, isAutoCreated: isPast && error.mayCreateTopics };
-    return causeOf(missingTopicFinding(clientText(clientId), topic, options), rank);
+    const options = { isPast, isAutoCreated: isPast && error.mayCreateTopics };
+    const findingOf = (likelyTopic: string | null): Finding =>
+      missingTopicFinding(clientText(clientId), topic, { ...options, likelyTopic });
+    const withSuggestion = (): Finding => findingOf(likelyTopicOf(topic));
+    return { ...causeOf(findingOf(null), rank), withSuggestion };
   }
   const finding = errorFinding(error);
   const reason = reasons.findLast((it) => explains(it, error));
