@@ -70,7 +70,7 @@ export type Intervention =
   /** Sets the services that DescribeDiagnostics names. */
   | { readonly kind: 'announceServices'; readonly services: AnnouncedServices }
   /** Reports a jump of the wall clock. */
-  | { readonly kind: 'followClock'; readonly wallMs: number };
+  | { readonly kind: 'followClock'; readonly wallMs: number; readonly sparesLogs?: boolean };
 
 /** Bounds the loop of `expireSessions`. Each round fires at least one timer. */
 const ROUNDS_MAX = 10_000;
@@ -145,7 +145,7 @@ export function intervene(broker: Parts, intervention: Intervention): void {
       broker.announcedServices = intervention.services;
       return;
     case 'followClock':
-      logs.onClockSet(nowMs);
+      if (intervention.sparesLogs !== true) logs.onClockSet(nowMs);
       broker.tier?.onClockSet();
       groups.onClockSet(nowMs, intervention.wallMs);
       transactions.onClockSet(nowMs, intervention.wallMs);

@@ -46,29 +46,30 @@ async function shared(): Promise<Opened> {
   return { kafka, stop: () => kafka.close().then(() => broker.stop()) };
 }
 
+let kafka: Kafka;
+
+async function send(topic: string, value: string | null, key: string | null = null) {
+  const client = new Client({ bootstrapServers: kafka.bootstrapServers, clientId: 'billing' });
+  const bytesOf = (text: string | null) => (text === null ? null : Buffer.from(text));
+  const parts = { key: bytesOf(key), value: bytesOf(value), headers: [] };
+  await new Producer(client).send(topic, { ...parts, timestampMs: Date.now(), partition: 0 });
+  await client.close();
+}
+
+const valuesOf = async (...args: Parameters<Kafka['records']>) =>
+  (await kafka.records(...args)).map(({ value }) => value);
+
 describe.each([
   ['a test broker', own],
   ['a hosted broker', hosted],
   ['a shared broker', shared],
 ])('%s', (_, open) => {
   let opened: Opened;
-  let kafka: Kafka;
   beforeAll(async () => {
     opened = await open();
     kafka = opened.kafka;
   });
   afterAll(() => opened.stop());
-
-  async function send(topic: string, value: string | null, key: string | null = null) {
-    const client = new Client({ bootstrapServers: kafka.bootstrapServers, clientId: 'billing' });
-    const bytesOf = (text: string | null) => (text === null ? null : Buffer.from(text));
-    const parts = { key: bytesOf(key), value: bytesOf(value), headers: [] };
-    await new Producer(client).send(topic, { ...parts, timestampMs: Date.now(), partition: 0 });
-    await client.close();
-  }
-
-  const valuesOf = async (...args: Parameters<Kafka['records']>) =>
-    (await kafka.records(...args)).map(({ value }) => value);
 
   it('refuses plain JSON in a topic with a schema, and names the record and its producer', async () => {
     await send('invoices', PLAIN);

@@ -131,10 +131,8 @@ export class RemoteLogManager implements RemoteTier {
   get hasDueJobs(): boolean {
     const { jobs, scheduler } = this;
     if (!this.hasLogs) return false;
-    const isLoading = [...this.replicas.values()].some(
-      (it) => scheduler.ledLog(it) !== null && !this.metadata.isLoaded(it),
-    );
-    return isLoading || scheduler.hasQueued || jobs.count('upload') + jobs.count('deletion') > 0;
+    const isWaiting = [...this.replicas.values()].some((it) => this.isHeldUp(it));
+    return isWaiting || scheduler.hasQueued || jobs.count('upload') + jobs.count('deletion') > 0;
   }
 
   get holdsRequests(): boolean {
@@ -299,6 +297,14 @@ export class RemoteLogManager implements RemoteTier {
   /** The metadata topic is created with the first tiered topic. */
   private get lacksTopic(): boolean {
     return this.replicas.size > 0 && this.topic.partitionCount === 0 && !this.host.node.isStopping;
+  }
+
+  /** Returns whether a leader's next job waits for its metadata, or for the flush of a closed segment. */
+  private isHeldUp(remote: RemoteLog): boolean {
+    const { log, partition } = remote;
+    if (log === null || partition?.leaderId !== this.host.node.nodeId) return false;
+    if (partition.awaitsTier || !this.metadata.isLoaded(remote)) return true;
+    return !log.flush.isIdle && log.flushedEndOffset < log.segments.active.baseOffset;
   }
 
   private runJobs(nowMs: number): void {

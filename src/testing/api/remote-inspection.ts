@@ -2,8 +2,7 @@
 import type { Client } from '../../client/client.ts';
 import { waitAtMost } from '../../platform/timers.ts';
 import { acceptedOf } from '../audit/audit-options.ts';
-import type { GroupInspector } from '../groups/group-inspector.ts';
-import { producersIn } from '../topics/plain-records.ts';
+import { type GroupInspector, producersIn } from '../groups/group-inspector.ts';
 import type { AuditOptions, AuditReport } from '../verdict/findings/report-types.ts';
 import type { TestingClient } from './testing-client.ts';
 

@@ -233,7 +233,9 @@ export class ClusterMembers implements ClockTarget {
 
   async followClock(timeoutMs: number): Promise<void> {
     const running = this.running();
-    if (running.length > 0) await followClock(running, timeoutMs);
+    const findDownIds = (): number[] =>
+      this.brokers.flatMap(({ nodeId, isRunning }) => (isRunning ? [] : [nodeId]));
+    if (running.length > 0) await followClock(running, timeoutMs, findDownIds);
   }
 
   /**

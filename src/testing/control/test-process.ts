@@ -209,11 +209,11 @@ export class TestProcess extends BrokerProcess implements ClockFollower, ClockTa
     this.checkServing();
   }
 
-  onClockSet(): void {
+  onClockSet(sparesLogs: boolean): void {
     const broker = this.broker!;
     broker.intervene({ kind: 'skipTime', skippedMs: this.clock.skippedMs });
-    broker.intervene({ kind: 'followClock', wallMs: this.wallMs() });
-    broker.intervene({ kind: 'catchUpLogs' });
+    broker.intervene({ kind: 'followClock', wallMs: this.wallMs(), sparesLogs });
+    if (!sparesLogs) broker.intervene({ kind: 'catchUpLogs' });
     this.loop!.wake();
   }
 

@@ -1,13 +1,11 @@
 /** What the brokers know about a group but do not report over the Kafka protocol. */
 import type { ProcessView } from '../../broker/inspect/process-view.ts';
 import { topicPartitionKey } from '../../client/partition-offsets.ts';
-import type { TestFaults } from '../faults/faults.ts';
-import { type FindProducers, producersIn } from '../topics/plain-records.ts';
-import type { FindCauses } from '../wait.ts';
+import type { CauseQuery, FindCauses } from '../wait.ts';
 import { type ExplainGroup, localGroupExplainer } from './explain-group.ts';
 import type { GroupMember } from './group-types.ts';
 import type { GroupView } from './group-view.ts';
-import type { TrackedMember } from './position-tracker.ts';
+import type { PositionTracker, TrackedMember } from './position-tracker.ts';
 
 export type GroupPositions = {
   /** The members that joined while the brokers were running. */
@@ -19,16 +17,36 @@ export type GroupPositions = {
 export type GroupInspector = {
   readonly why: ExplainGroup;
   readonly causes: FindCauses;
-  readonly producers: FindProducers;
+  /** Returns the client ids of the recent Produce requests for a partition. */
+  readonly producers: (topic: string, partition: number) => Promise<readonly string[]>;
   readonly positions: (groupId: string) => Promise<GroupPositions>;
   /** Tells the brokers that `ready` returns, so that they warn if a member still skips a later record. */
   readonly noteReady: (groupId: string) => Promise<void>;
 };
 
+type Write = {
+  readonly clientId: string | null;
+  readonly topics: readonly { readonly topic: string; readonly partitions: readonly number[] }[];
+};
+
+/** What the fault port of the brokers has seen. */
+type Observations = {
+  readonly positions: PositionTracker;
+  readonly causes: { waitLines(query: CauseQuery): readonly string[] };
+  requests(filter: { readonly api: 'Produce' }): readonly Write[];
+};
+
+export function producersIn(writes: readonly Write[], topic: string, partition: number): string[] {
+  const own = writes.filter(({ topics }) =>
+    topics.some((it) => it.topic === topic && it.partitions.includes(partition)),
+  );
+  return [...new Set(own.flatMap(({ clientId }) => clientId || []))];
+}
+
 /** Returns the insight of the brokers in this process. */
 export function localGroupInspector(
   processes: () => readonly ProcessView[],
-  faults: TestFaults,
+  faults: Observations,
 ): GroupInspector {
   const tracker = faults.positions;
   return {

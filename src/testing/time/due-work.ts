@@ -11,6 +11,23 @@ export type WatchWork = (broker: Broker) => () => DueWork | null;
 /** In this order, because an open transaction holds back compaction, and only a closed segment is uploaded. */
 export const WATCHES: readonly WatchWork[] = [watchCoordinators, watchAborts, watchLogs, watchTier];
 
+/** A broker that is down does no work, so its partitions and its groups first need their new leaders. */
+export function watchFailover(findDownIds: () => readonly number[]): WatchWork {
+  return (broker) => () => {
+    const downIds = findDownIds();
+    for (const { name, partitions } of downIds.length === 0
+      ? []
+      : broker.image.topicsByName.values()) {
+      const index = partitions.findIndex(({ leader }) => downIds.includes(leader));
+      if (index < 0) continue;
+      const text = `broker ${partitions[index]!.leader} is down, and no controller has moved ${name}-${index}`;
+      // An active controller fences the broker when its session expires.
+      return { text, progress: broker.quorum.hasLiveLeader ? broker.nowMs : 0 };
+    }
+    return null;
+  };
+}
+
 function watchCoordinators(broker: Broker): () => DueWork | null {
   const { groups, transactions } = broker;
   return () => {

@@ -3,7 +3,7 @@ import type { Broker } from '../../broker/broker.ts';
 import { sleep } from '../../platform/timers.ts';
 import type { Deadline } from '../deadline.ts';
 import { WAIT_TIMEOUT_MS, withinTimeout } from '../wait.ts';
-import { type DueWork, WATCHES, type WatchWork } from './due-work.ts';
+import { type DueWork, WATCHES, type WatchWork, watchFailover } from './due-work.ts';
 
 export interface ClockFollower {
   readonly broker: Broker | null;
@@ -11,7 +11,8 @@ export interface ClockFollower {
   readonly tickCount: number;
   /** False once the broker has stopped or failed. */
   readonly isAlive: boolean;
-  onClockSet(): void;
+  /** With `sparesLogs`, only the coordinators react. */
+  onClockSet(sparesLogs: boolean): void;
   nextTurn(): Promise<void>;
 }
 
@@ -24,28 +25,30 @@ const QUIET_TURNS = 5;
 const STUCK_TURNS = 2000;
 /** Busy brokers get this many turns to pass on what is not a record, such as a log start offset. */
 const SETTLE_TURNS = 50;
-/** A coordinator that was loading, or in the middle of a cleanup, has missed the first round. */
+/** A coordinator that was loading, or in the middle of a cleanup, misses the first round. The logs need only the second. */
 const ROUNDS = 2;
 /** A tiered segment is closed, uploaded and deleted twice, and each step waits for the next periodic check. */
-const TIERED_ROUNDS = 5;
+const TIERED_ROUNDS = 6;
 
 /**
  * Resolves when all due work is done. Rejects with a `WaitError` if that work has stopped advancing, but not before
- * `timeoutMs`. `brokers` must be one or more brokers of the same cluster.
+ * `timeoutMs`. `brokers` must be one or more brokers of the same cluster, and `findDownIds` returns its other members.
  */
 export async function followClock(
   brokers: readonly ClockFollower[],
   timeoutMs: number,
+  findDownIds: () => readonly number[] = () => [],
 ): Promise<void> {
   const wanted = 'the work that is due at the new time';
   const isTiered = brokers.some(({ broker }) => broker?.tier?.hasLogs === true);
+  const watches = [watchFailover(findDownIds), ...WATCHES];
   await withinTimeout(wanted, Math.max(timeoutMs, WAIT_TIMEOUT_MS), async (deadline) => {
     for (let round = 0; round < (isTiered ? TIERED_ROUNDS : ROUNDS); round++) {
-      for (const it of brokers) if (it.isAlive) it.onClockSet();
-      for (const watch of WATCHES) await untilDone(brokers, watch, deadline);
+      for (const it of brokers) if (it.isAlive) it.onClockSet(round === 0);
+      for (const watch of watches) await untilDone(brokers, watch, deadline);
       if (deadline.isAbandoned) return;
-      await untilIdle(brokers, () => deadline.noteProgress());
     }
+    await untilIdle(brokers, () => deadline.noteProgress());
   });
 }
 
@@ -104,9 +107,9 @@ export async function untilIdle(
   onProgress: () => void = () => {},
 ): Promise<void> {
   const uncommitted = brokers.flatMap(({ broker }) =>
-    [...broker!.logs.logs()].flatMap((log) =>
-      log.highWatermark < log.logEndOffset ? [{ log, endOffset: log.logEndOffset }] : [],
-    ),
+    [...broker!.logs.logs()]
+      .filter((log) => log.highWatermark < log.logEndOffset)
+      .map((log) => ({ log, endOffset: log.logEndOffset })),
   );
   const turns = new Turns(brokers);
   let lagBefore = -1;

@@ -6,15 +6,11 @@ import { hash } from 'node:crypto';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import type { ProducerRecord } from '../../client/producer/producer-types.ts';
 import { framedPart, type RecordPart } from '../../schema/core/schema-id.ts';
-import type { SentRequest } from '../faults/types.ts';
 
 type Parts = Pick<ProducerRecord, 'key' | 'value' | 'headers'>;
 
 /** How often the helpers have produced each record with a plain key or value, by topic and digest. */
 export type OwnRecords = Map<string, Map<string, number>>;
-
-/** Returns the client ids of the recent Produce requests for a partition. */
-export type FindProducers = (topic: string, partition: number) => Promise<readonly string[]>;
 
 export class PlainRecordError extends Error {
   readonly record: FetchedRecord;
@@ -56,17 +52,6 @@ export function checkSchemaIds(
     counts.set(digest, (counts.get(digest) ?? 0) + 1);
     if (counts.get(digest)! > (own?.get(digest) ?? 0)) throw new PlainRecordError(record, part);
   }
-}
-
-export function producersIn(
-  requests: readonly SentRequest[],
-  topic: string,
-  partition: number,
-): string[] {
-  const writes = requests.filter(({ topics }) =>
-    topics.some((it) => it.topic === topic && it.partitions.includes(partition)),
-  );
-  return [...new Set(writes.flatMap(({ clientId }) => clientId || []))];
 }
 
 function isPlain(record: Parts, part: RecordPart): boolean {

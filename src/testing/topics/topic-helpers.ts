@@ -5,13 +5,9 @@ import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import { framedPart, type RecordPart } from '../../schema/core/schema-id.ts';
 import { checkOptions, type OptionTypes } from '../../start/option-validation.ts';
 import type { Deadline } from '../deadline.ts';
+import type { GroupInspector } from '../groups/group-inspector.ts';
 import { SEED_TIMEOUT_MS, withinTimeout } from '../wait.ts';
-import {
-  checkSchemaIds,
-  type FindProducers,
-  type OwnRecords,
-  PlainRecordError,
-} from './plain-records.ts';
+import { checkSchemaIds, type OwnRecords, PlainRecordError } from './plain-records.ts';
 import { type ReadResult, readRecords } from './read-records.ts';
 import type { NewRecord, ReadOptions } from './record-types.ts';
 import { checkRecord, type ReadRecord } from './records.ts';
@@ -129,7 +125,7 @@ export async function read(
   context: TopicContext,
   topic: string,
   options: ReadRequest,
-  findProducers: FindProducers,
+  findProducers: GroupInspector['producers'],
   bytesMax: number = Infinity,
 ): Promise<ReadResult> {
   const { view, rawValues = options.decode !== undefined } = options;

@@ -73,19 +73,31 @@ it('fails if the disk has stalled, and names the partition', async () => {
   await kafka.stop();
 });
 
-it('aborts a transaction of a cluster whose follower has just been killed', async () => {
-  await using kafka = await startTestCluster({ topics: { orders: {} }, timeoutMs });
+it('waits for the successors of a coordinator and a leader that have just been killed', async () => {
+  const topics = {
+    orders: { config: { 'retention.ms': -1 } },
+    week: { records: [{ value: 'old' }] },
+  };
+  await using kafka = await startTestCluster({ topics, timeoutMs });
   const client = new Client(kafka);
   const producer = new Producer(client, { transactionalId: 'shop' });
   await producer.initTransactions();
   producer.beginTransaction();
   await producer.send('orders', recordOf('open'));
-  await kafka.produce('orders', { value: 'later' });
-  const { topics } = await client.fetchMetadata(['orders']);
   await client.close();
-  await kafka.brokers.find(({ nodeId }) => nodeId !== topics[0]!.partitions[0]!.leaderId)!.kill();
-  await kafka.time.advance('1h');
+  await kafka.produce('orders', { value: 'later' });
+  const coordinatorId = kafka.requests({ api: 'InitProducerId' }).at(-1)!.broker;
+  await kafka.moveLeader('week', 0, coordinatorId);
+  await kafka.brokers.find(({ nodeId }) => nodeId === coordinatorId)!.kill();
+  await kafka.time.advance('8d');
   expect(await kafka.records('orders')).toMatchObject([{ value: 'later' }]);
+  expect(await kafka.records('week')).toEqual([]);
+});
+
+it('fails if a cluster cannot replace a leader', async () => {
+  await using kafka = await startTestCluster({ topics: { week: { partitions: 3 } } });
+  await Promise.all(kafka.brokers.slice(1).map((it) => it.kill()));
+  await expect(kafka.time.advance('8d')).rejects.toThrow(/is down, and no controller has moved/);
 });
 
 it('applies retention to a tiered topic', async () => {
