@@ -8,6 +8,8 @@ import { installJars, maven, passedTests, platformJar } from './maven.js';
 import { samplesOf, untilStopped } from './workspace.js';
 
 const FOLDERS = ['docs/examples/spring-boot', 'test/suites/sdk/java'];
+/** Tests of features that the example's JUnit does not have yet. */
+const NEWER_JUNIT = 'test/suites/sdk/junit';
 const QUARKUS = 'docs/examples/quarkus';
 let compiled;
 
@@ -38,6 +40,13 @@ async function runKilledProgram(workspace, jar, options) {
 export const javaCases = {
   async "the manual's examples, with Spring Boot, and the API"(workspace) {
     return passedTests(await (await project(workspace)).mvn(['surefire:test']));
+  },
+
+  async 'a parameterized class has one broker, which stops after it'(workspace) {
+    const cwd = workspace.copy(FOLDERS[0], NEWER_JUNIT);
+    await installJars(workspace, cwd);
+    const args = ['test', '-Djunit-jupiter.version=5.13.4', '-Dtest=ParameterizedClassTest'];
+    return passedTests(await maven(workspace, args, { cwd }));
   },
 
   async "a failed test prints the broker's report"(workspace) {
@@ -104,7 +113,7 @@ export const javaCases = {
 
   async 'Checkstyle on the library, its tests and the examples'(workspace) {
     const cwd = workspace.copy('src/sdk/java');
-    for (const folder of [...FOLDERS, QUARKUS, 'test/suites/sdk/spring'])
+    for (const folder of [...FOLDERS, QUARKUS, NEWER_JUNIT, 'test/suites/sdk/spring'])
       cpSync(join(root, folder, 'src'), join(cwd, 'src'), { recursive: true });
     cpSync(
       join(root, 'test/tools/bench/hosts/Brokers.java'),
