@@ -41,7 +41,7 @@ export class LineSplitter {
     const start = this.pieces.length === 0 ? chunk : Buffer.concat([...this.pieces, chunk]);
     this.pieces = [start];
     // Wait for enough bytes to detect a byte-order mark, which may be split across chunks.
-    return start.length < UTF8_MARK_BYTES ? [] : this.begin();
+    return start.length < UTF8_MARK_BYTES && !start.includes(LINE_FEED) ? [] : this.begin();
   }
 
   /** Ends the input, and returns the remaining lines, including a last line that has no terminator. */

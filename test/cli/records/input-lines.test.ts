@@ -50,3 +50,7 @@ describe('lines of standard input', () => {
     expect(() => splitter.push(piece)).toThrow('line 2 is longer than 1 MiB');
   });
 });
+
+it('a first line that is shorter than a byte-order mark does not wait for more input', () => {
+  expect(new LineSplitter().push(Buffer.from('a\n')).map(String)).toEqual(['a']);
+});
