@@ -197,7 +197,7 @@ describe('the smaller tools', () => {
     await expect(run('kafka-mirror-maker --list')).rejects.toThrow(
       'kafka-mirror-maker is not supported',
     );
-    await expect(run('kafka-dump-log.sh --files a')).rejects.toThrow('use odradek dump-log');
+    await expect(run('kafka-features.sh describe')).rejects.toThrow('use odradek features');
   });
 
   it.each(['avro', 'json-schema', 'protobuf'])(
