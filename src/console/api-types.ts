@@ -36,6 +36,7 @@ export const CONSOLE_ROUTES = [
   'GET schemas',
   'GET schema',
   'GET schema/comparison',
+  'GET schema/messages',
   'GET schema/sample',
   'POST schema/check',
   'POST schema',
@@ -85,12 +86,15 @@ export type TopicList = {
   readonly topics: readonly TopicSummary[];
   /** The number of topics that match the search. `topics` holds the requested page of them. */
   readonly count: number;
+  /** The number of internal topics that match the search, but were not requested. */
+  readonly hiddenCount: number;
 };
 
 export type TopicPartitionView = {
   readonly partition: number;
   /** The leader's node id, or -1 if there is no leader. */
   readonly leader: number;
+  readonly leaderEpoch: number;
   readonly replicas: readonly number[];
   readonly isr: readonly number[];
   readonly firstOffset: number | null;
@@ -110,6 +114,8 @@ export type ConfigView = {
   readonly isSensitive?: boolean;
   /** Set if the value is the dynamic default of all brokers. */
   readonly isClusterWide?: boolean;
+  /** What applies if the override is removed. It may come from a config of another name. */
+  readonly fallback?: Pick<ConfigView, 'name' | 'value' | 'source'>;
 };
 
 /** New config values by name. A null value resets the config to its default. */
@@ -148,6 +154,8 @@ export type NewTopic = {
   readonly configs: Readonly<Record<string, string>>;
 };
 
+export type CreatedTopic = Pick<TopicSummary, 'isInternal'>;
+
 /** A request to change a topic's partition count or configs. */
 export type TopicChange = {
   readonly partitions?: number;
@@ -173,7 +181,7 @@ export type DecodedBytes = {
   readonly note: string;
   /** The schema's subject, or null if it is unknown. */
   readonly subject: string | null;
-  /** The name of the Protobuf message type, if it is not the first in the schema. */
+  /** The name of the Protobuf message type. */
   readonly message?: string;
 };
 
@@ -214,6 +222,8 @@ export type RecordPage = {
   readonly newer: Cursor;
   /** The number of records examined. In a search, it exceeds the number returned. */
   readonly scanned: number;
+  /** The selected partitions that were skipped because they have no leader. Absent if there are none. */
+  readonly offline?: readonly number[];
 };
 
 export const DECODER_NAMES = {
@@ -270,8 +280,13 @@ export type ScanProgress = Omit<RecordPage, 'records'> & {
 
 export type ExportFormat = 'csv' | 'json' | 'exact';
 
+/** A request that is repeated with the same `attemptId` gets the response to the first one, and has no further effect. */
+export type Attempt = { readonly attemptId?: string };
+
 /** The body of `POST records/resend`. */
 export type Resend = RecordRequest & {
+  /** The number of records that the user has confirmed. If the selection has another number, none is sent. */
+  readonly count?: number;
   /** The exclusive end offsets. Default: those of the partitions. */
   readonly until?: Cursor | undefined;
   /** The target topic, or null for the original topic of each dead letter. Without it, the records are only counted. */
@@ -284,6 +299,8 @@ export type ResendResult = {
   readonly abortedCount: number;
   /** The topics that the dead-letter headers name. It is empty unless every record names one. */
   readonly originalTopics: readonly string[];
+  /** Names the first record without such a header, if other records have one. */
+  readonly withoutOrigin?: string;
   /** The value of `until` that selects the same records again. */
   readonly until: Cursor;
 };
@@ -372,6 +389,8 @@ export type OffsetReset = {
   readonly topic: string;
   /** The target of the offset reset: either end of the log, an offset, or the first record at or after a time. */
   readonly to: 'earliest' | 'latest' | number | { readonly timeMs: number };
+  /** The new offsets of a dry run. If set, they replace `to`, which may select other offsets by now. */
+  readonly offsets?: Cursor | undefined;
   /** Whether the offsets are committed. If false, the reset is a dry run. */
   readonly isExecuted: boolean;
 };
@@ -520,6 +539,15 @@ export type SchemaCheck = {
   readonly reasons: readonly string[];
 };
 
+export type RegisteredVersion = {
+  readonly id: number;
+  /** The version that already had this schema, so that nothing was registered. */
+  readonly existingVersion?: number;
+};
+
+/** The message types of a subject's latest schema. Empty unless it is a Protobuf schema. */
+export type MessageList = { readonly messages: readonly string[] };
+
 /** A value that matches a subject's latest schema, as JSON. */
 export type SchemaSample = { readonly json: string };
 
@@ -550,6 +578,8 @@ export type ConnectorOffset = {
 };
 
 export type ConnectorView = ConnectorSummary & {
+  /** Changes whenever the config does. */
+  readonly configDigest: string;
   readonly offsets: readonly ConnectorOffset[];
   /** Why the offsets could not be read, or null if they were read. */
   readonly offsetsError: string | null;

@@ -2,6 +2,7 @@
 import type { Admin } from '../client/admin/admin.ts';
 import {
   type ConfigChange,
+  type ConfigEntry,
   type ConfigResource,
   configSourceLabel,
 } from '../client/admin/configs.ts';
@@ -22,7 +23,9 @@ export async function describeConfigs(
   admin: Admin,
   resource: ConfigResource,
 ): Promise<ConfigView[]> {
-  const { errorCode, errorMessage, configs } = await admin.configs.describeOne(resource);
+  const { errorCode, errorMessage, configs } = await admin.configs.describeOne(resource, {
+    includeSynonyms: true,
+  });
   checkResponse('describing configs', errorCode, errorMessage);
   const isTopic = resource.type === ConfigResourceType.TOPIC;
   const isOwn = (source: number): boolean =>
@@ -36,12 +39,23 @@ export async function describeConfigs(
       value: it.isSensitive ? null : it.value,
       source: configSourceLabel(it.configSource),
       isOwn: isOwn(it.configSource),
+      ...(isOwn(it.configSource) && fallbackOf(it)),
       ...(it.readOnly && { isReadOnly: true }),
       ...(it.isSensitive && { isSensitive: true }),
       ...(it.configSource === ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG && {
         isClusterWide: true,
       }),
     }));
+}
+
+/** The synonyms are in their order of precedence, and the first is the value in effect. */
+function fallbackOf({
+  synonyms: [, next],
+  isSensitive,
+}: ConfigEntry): Pick<ConfigView, 'fallback'> {
+  if (next === undefined) return {};
+  const value = isSensitive ? null : next.value;
+  return { fallback: { name: next.name, value, source: configSourceLabel(next.source) } };
 }
 
 export async function alterConfigs(
@@ -78,6 +92,8 @@ export async function changeBroker(
 async function findBroker(admin: Admin, name: string): Promise<Omit<BrokerView, 'configs'>> {
   const brokerIds = (await admin.cluster.brokers()).map((it) => it.nodeId).sort((a, b) => a - b);
   const brokerId = brokerIds.find((it) => name === '' || String(it) === name);
-  if (brokerId === undefined) throw new NotFoundError(`there is no broker ${name}`);
-  return { brokerId, brokerIds };
+  if (brokerId !== undefined) return { brokerId, brokerIds };
+  if ((await admin.cluster.registeredBrokers()).some(({ nodeId }) => String(nodeId) === name))
+    throw new BadRequestError(`broker ${name} is down: only a running broker reports its configs`);
+  throw new NotFoundError(`there is no broker ${name}`);
 }

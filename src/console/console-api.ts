@@ -4,10 +4,12 @@ import type { Request } from '../http/fastify.ts';
 import { BadRequestError, booleanParam, NotFoundError, stringParam } from '../http/query.ts';
 import { ADDITIONS, type Change, REMOVALS } from './access.ts';
 import type {
+  Attempt,
   BrokerChange,
   BrokerView,
   ClusterTable,
   ConsoleRoute,
+  CreatedTopic,
   FlowView,
   GroupList,
   GroupView,
@@ -23,11 +25,13 @@ import * as configs from './configs.ts';
 import * as connectorConfigs from './connect/connector-configs.ts';
 import * as connectors from './connect/connectors.ts';
 import type { ConsoleContext } from './console-host.ts';
+import { digestOf } from './digest.ts';
 import * as flow from './flow.ts';
 import * as groupList from './group-list.ts';
 import * as groups from './groups.ts';
 import * as monitor from './monitor/monitor-api.ts';
 import * as records from './records/record-api.ts';
+import { parseCursor } from './records/record-query.ts';
 import { resend } from './records/resend-api.ts';
 import { bodyOf, integerOf, nameOf, pageOf } from './request-fields.ts';
 import * as schemas from './schemas/schema-api.ts';
@@ -51,10 +55,10 @@ export const routeHandlers: { readonly [route in ConsoleRoute]: RouteHandler } =
   'DELETE topic': deleteTopic,
   'DELETE topic/records': emptyTopic,
   'GET records': records.readPage,
-  'POST records': records.produceRecord,
+  'POST records': once(records.produceRecord),
   'POST records/search': records.searchRecords,
   'POST records/export': records.prepareExport,
-  'POST records/resend': resend,
+  'POST records/resend': once(resend),
   'GET broker': describeBroker,
   'PATCH broker': changeBroker,
   'GET groups': listGroups,
@@ -71,6 +75,7 @@ export const routeHandlers: { readonly [route in ConsoleRoute]: RouteHandler } =
   'GET schemas': schemas.listSchemas,
   'GET schema': schemas.describeSubject,
   'GET schema/comparison': schemas.compareVersions,
+  'GET schema/messages': schemas.listMessages,
   'GET schema/sample': schemas.sampleOfSubject,
   'POST schema/check': schemas.checkSchema,
   'POST schema': schemas.registerSchema,
@@ -89,13 +94,25 @@ export const routeHandlers: { readonly [route in ConsoleRoute]: RouteHandler } =
 
 const TOPICS_DEFAULT = 200;
 
+/** Runs a handler once for each `Attempt`, because users and browsers repeat a request whose response was lost. */
+function once(handler: RouteHandler): RouteHandler {
+  return (own, request, context) => {
+    const body = bodyOf<Attempt>(request.body);
+    if (body.attemptId === undefined) return handler(own, request, context);
+    const key = digestOf(body);
+    const response = own.attempts.find(key) ?? handler(own, request, context);
+    own.attempts.put(key, response);
+    return response;
+  };
+}
+
 function listTopics({ client }: UserClient, { query }: Request): Promise<TopicList> {
   const search = stringParam('search', query['search']) ?? '';
   const withInternal = booleanParam('internal', query['internal']);
   return topics.listTopics(new Admin(client), search, withInternal, pageOf(query, TOPICS_DEFAULT));
 }
 
-function createTopic({ client }: UserClient, { body }: Request): Promise<void> {
+function createTopic({ client }: UserClient, { body }: Request): Promise<CreatedTopic> {
   const { name, partitions = null, replicas = null, ...given } = bodyOf<NewTopic>(body);
   if (typeof name !== 'string' || name === '')
     throw new BadRequestError('name is required and must be a non-empty string');
@@ -124,7 +141,11 @@ function deleteTopic({ client }: UserClient, request: Request): Promise<void> {
 }
 
 function emptyTopic({ client }: UserClient, request: Request): Promise<void> {
-  return topics.emptyTopic(new Admin(client), nameOf(request));
+  const { until } = bodyOf<{ readonly until: unknown }>(request.body ?? {});
+  if (until !== undefined && typeof until !== 'string')
+    throw new BadRequestError('until must be a string');
+  const ends = until === undefined ? null : parseCursor(until);
+  return topics.emptyTopic(new Admin(client), nameOf(request), ends);
 }
 
 function describeBroker({ client }: UserClient, { query }: Request): Promise<BrokerView> {
@@ -163,12 +184,15 @@ function deleteGroupOffsets({ client }: UserClient, request: Request): Promise<v
 }
 
 function resetGroup({ client }: UserClient, request: Request): Promise<ResetView[]> {
-  const { topic, to, isExecuted } = bodyOf<OffsetReset>(request.body);
+  const { topic, to, offsets, isExecuted } = bodyOf<OffsetReset>(request.body);
   if (typeof topic !== 'string' || topic === '')
     throw new BadRequestError('topic is required and must be a non-empty string');
+  if (offsets !== undefined && typeof offsets !== 'string')
+    throw new BadRequestError('offsets must be a string');
   return groups.resetGroup(new Admin(client), nameOf(request), {
     topic,
     to: targetOf(to),
+    offsets,
     isExecuted: isExecuted === true,
   });
 }

@@ -9,6 +9,7 @@ import { topicPartitionKey } from '../client/partition-offsets.ts';
 import { BadRequestError, NotFoundError } from '../http/query.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import type { GroupProgress, GroupView, OffsetReset, ResetView } from './api-types.ts';
+import { parseCursor } from './records/record-query.ts';
 
 export async function describeGroup(admin: Admin, groupId: string): Promise<GroupView> {
   const group = await admin.groups.describe(groupId);
@@ -139,10 +140,15 @@ export async function deleteOffsets(admin: Admin, groupId: string, topic: string
 export async function resetGroup(
   { offsetResets }: Admin,
   groupId: string,
-  { topic, to, isExecuted }: OffsetReset,
+  { topic, to, offsets, isExecuted }: OffsetReset,
 ): Promise<ResetView[]> {
   const group = await offsetResets.inspect(groupId);
-  const plan = await offsetResets.plan(group, [[topic, null]], targetOf(to));
+  const given = offsets === undefined ? null : parseCursor(offsets);
+  const plan = await offsetResets.plan(
+    group,
+    [[topic, given && [...given.keys()]]],
+    given === null ? targetOf(to) : { kind: 'each', offsets: new Map([[topic, given]]) },
+  );
   if (isExecuted) await offsetResets.execute(plan);
   return plan.resets.map(({ partition, currentOffset, newOffset }) => {
     return { partition, currentOffset, newOffset };

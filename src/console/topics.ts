@@ -19,6 +19,7 @@ import { hostAndPortText } from '../protocol/config/endpoints.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import type { MetadataResponseTopic } from '../protocol/generated/metadata.ts';
 import type {
+  CreatedTopic,
   NewTopic,
   RecordTotal,
   TopicChange,
@@ -69,11 +70,10 @@ export async function listTopics(
   const regular: MetadataResponseTopic[] = [];
   const internal: MetadataResponseTopic[] = [];
   for await (const topic of admin.topics.iterate()) {
-    if (isInternal(topic) && !withInternal) continue;
     if (!topic.name!.toLowerCase().includes(wanted)) continue;
     (isInternal(topic) ? internal : regular).push(topic);
   }
-  const { count, items } = paginate([...regular, ...internal], page);
+  const { count, items } = paginate(withInternal ? [...regular, ...internal] : regular, page);
   const topics: TopicSummary[] = [];
   for (const batch of inBatches(items, TOPICS_PER_REQUEST)) {
     const ranges = await admin.offsets.ranges(batch);
@@ -85,7 +85,7 @@ export async function listTopics(
       topics.push(compacted.has(summary.name) ? { ...summary, isCompacted: true } : summary);
     }
   }
-  return { count, topics };
+  return { count, topics, hiddenCount: withInternal ? 0 : internal.length };
 }
 
 /** Returns the names of the compacted topics. It asks only where the user may, because a broker logs each denied request. */
@@ -181,6 +181,7 @@ export async function describeTopic(admin: Admin, name: string): Promise<TopicVi
     return {
       partition: it.partitionIndex,
       leader: it.leaderId,
+      leaderEpoch: it.leaderEpoch,
       replicas: it.replicaNodes,
       isr: it.isrNodes,
       firstOffset: range?.start ?? null,
@@ -214,7 +215,7 @@ function configsOf(admin: Admin, topic: string): Promise<TopicView['configs']> {
   });
 }
 
-export async function createTopic(admin: Admin, topic: NewTopic): Promise<void> {
+export async function createTopic(admin: Admin, topic: NewTopic): Promise<CreatedTopic> {
   const { errorCode, errorMessage } = await admin.topics.createOne({
     name: topic.name,
     partitions: topic.partitions ?? undefined,
@@ -222,6 +223,7 @@ export async function createTopic(admin: Admin, topic: NewTopic): Promise<void> 
     configs: Object.entries(topic.configs),
   });
   checkResponse(`creating topic ${topic.name}`, errorCode, errorMessage);
+  return { isInternal: hasInternalName(topic.name) };
 }
 
 export async function changeTopic(admin: Admin, name: string, change: TopicChange): Promise<void> {
@@ -237,11 +239,22 @@ export async function changeTopic(admin: Admin, name: string, change: TopicChang
   if (hasConfigs) await alterConfigs(admin, topicResource(name), configs);
 }
 
-/** Deletes all records and keeps the topic. */
-export async function emptyTopic(admin: Admin, name: string): Promise<void> {
+/** Deletes the records before the offsets in `until`, or else all records, and keeps the topic. */
+export async function emptyTopic(
+  admin: Admin,
+  name: string,
+  until: ReadonlyMap<number, number> | null,
+): Promise<void> {
   const topic = await findTopic(admin, name);
-  const targets = partitionsWithLeaders(topic).map((it) => ({ ...it, beforeOffset: ALL_RECORDS }));
+  const targets = partitionsWithLeaders(topic)
+    .filter(({ partition }) => until === null || until.has(partition))
+    .map((it) => ({ ...it, beforeOffset: until?.get(it.partition) ?? ALL_RECORDS }));
   for (const deletion of await admin.offsets.deleteRecords(targets)) {
+    if (deletion.errorCode === ErrorCode.POLICY_VIOLATION) {
+      throw new BadRequestError(
+        `${name} is a compacted topic: to empty it, set its cleanup.policy to compact,delete first`,
+      );
+    }
     checkResponse(`emptying ${topicPartitionKey(deletion)}`, deletion.errorCode);
   }
 }

@@ -2,6 +2,7 @@
  * The console's Kafka client for one user, opened at the first request. It authenticates as any other client does, so the
  * page can do what that user may do, and no more.
  */
+import { RecentItems } from '../base/collections/recent-items.ts';
 import {
   asCaller,
   type CallerAccess,
@@ -34,11 +35,14 @@ export type SharedByUsers = {
 
 /** How long the cluster is watched for a user after the last request. A standalone console without logins never stops. */
 const WATCH_MS = 24 * 3_600_000;
+const ATTEMPTS_MAX = 100;
 
 export class UserClient {
   /** The user's credentials. Null for an anonymous caller. */
   readonly login: Login | null;
   readonly remoteSchemas: RemoteSchemas = new RemoteSchemas();
+  /** The responses to the latest requests that send records, by the digest of the request. */
+  readonly attempts: RecentItems<Promise<unknown>> = new RecentItems(ATTEMPTS_MAX);
   private readonly shared: SharedByUsers;
   private readonly access: CallerAccess;
   private opened: Client | null = null;

@@ -24,8 +24,8 @@ export function otherBrokersOf(view: ReachableProcess, host: string): OtherBroke
 }
 
 /**
- * Returns the console's routes, or none unless `odradek.console` is set. `tested` is what the `/testing` routes control, or null if
- * the admin server does not serve them.
+ * Returns the console's routes, or none unless `odradek.console` is set. `tested` is what the `/testing` routes
+ * control, or null if the admin server does not serve them.
  */
 export async function routesOfConsole(
   view: ReachableProcess,

@@ -34,7 +34,7 @@ it.each([false, true])(
 
     const asAlice = { ...own, 'x-odradek-session': body.session };
     const made = await callApi(broker, 'POST', 'topics', asAlice, { name: 'hers' });
-    expect(made).toEqual({ status: 200, body: {} });
+    expect(made).toEqual({ status: 200, body: { isInternal: false } });
     const { body: list } = await callApi<TopicList>(broker, 'GET', 'topics', asAlice);
     expect(list.topics.map(({ name }) => name)).toEqual(['hers']);
     // A session is rejected without the page's token.

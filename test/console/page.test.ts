@@ -14,6 +14,7 @@ import {
   lineOf,
 } from '../../src/console/page/groups/lag-history.ts';
 import { foldReasons } from '../../src/console/page/health/fold-reasons.ts';
+import { withLineEndingsOf, withLineFeeds } from '../../src/console/page/line-endings.ts';
 import { sortRows } from '../../src/console/page/lists/sort-rows.ts';
 import { nextPollDelayMs } from '../../src/console/page/poll-delay.ts';
 import { Rates } from '../../src/console/page/rates.ts';
@@ -213,4 +214,16 @@ it('folds the reasons of several partitions by cause, and keeps separate problem
   const folded = foldReasons(causes.map((cause, i) => ({ cause, sentence: `${i}` })));
   const sentences = folded.map(({ first, others }) => [first, ...others].map((it) => it.sentence));
   expect(sentences).toEqual([['0', '3'], ['1'], ['2'], ['4']]);
+});
+
+it.each([
+  ['a\r\nb', 'a\nb!', 'a\r\nb!'],
+  ['a\r\nb', 'x\ny\nz', 'x\r\ny\r\nz'],
+  ['a\r\nb\nc\rd', 'a\nB\nc\nd', 'a\r\nB\nc\rd'],
+  ['a\r\nb', 'ab', 'ab'],
+  ['a\rb', 'a\n\nb', 'a\r\r\nb'],
+  ['😀\r\n', '😁\n', '😁\r\n'],
+])('keeps the line endings of %j when it is edited to %j', (before, typed, expected) => {
+  expect(withLineEndingsOf(before, typed)).toBe(expected);
+  expect(withLineFeeds(expected)).toBe(typed);
 });

@@ -1,6 +1,7 @@
 /** Every sample value must be accepted when it is produced with its schema. */
 import { expect, it } from 'vitest';
 import { encodeBySubject } from '../../src/console/schemas/encode.ts';
+import { textMatching } from '../../src/console/schemas/pattern-sample.ts';
 import { sampleOfSubject } from '../../src/console/schemas/subjects.ts';
 import { readRecord } from '../../src/schema/core/registry/registry-record.ts';
 import { newRegistryState, replay } from '../../src/schema/core/registry/registry-state.ts';
@@ -64,6 +65,14 @@ it('builds a JSON Schema sample from examples, formats, bounds and references', 
     email: 'ada@example.com',
     lines: [{ kind: 'a' }],
   });
+});
+
+it('builds a JSON Schema sample that matches its patterns, and gives up a huge one', () => {
+  const patterns = ['^[A-Z]{3}-\\d+$', '^(eu|us)-[^-]+\\.json$'];
+  const samples = patterns.map((pattern) => sampleOf('JSON', { type: 'string', pattern }));
+  expect(samples[0]).toBe('AAA-0');
+  expect(samples[1]).toMatch(new RegExp(patterns[1]!));
+  expect(['((a{999}){999}){999}', '('].map(textMatching)).toEqual([null, null]);
 });
 
 it('builds a Protobuf sample with one field of a oneof, maps and well-known types', () => {

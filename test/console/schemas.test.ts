@@ -16,6 +16,7 @@ import { userProperties } from '../../src/start/node-properties.ts';
 import { runCommand } from '../cli/run-command.ts';
 import { sendRequest as askRegistry } from '../schema-registry/registry-client.ts';
 import { type ApiResponse, callApi, tokenOf } from './api-client.ts';
+import { fillTopic, springHeaders } from './fill-topic.ts';
 
 let broker: Broker;
 let token: string;
@@ -89,6 +90,7 @@ it('decodes records to JSON with the schemas that they refer to', async () => {
       isCut: false,
       note: `Protobuf, schema ${protobuf}`,
       subject: 'bills-value',
+      message: 'Bill',
     },
     expect.objectContaining({ text: expect.stringContaining('"id":9007199254740993') }),
     expect.objectContaining({ note: `Avro, schema ${avro}`, subject: 'sales-value' }),
@@ -151,6 +153,52 @@ it('reports why a record cannot be decoded, and shows its bytes', async () => {
     sizeBytes: 8,
     isCut: false,
   });
+});
+
+/** Registers a record with one long. Its value 8192 has the three bytes that make a key or value as large as a long. */
+async function eightBytesOf(subject: string, name: string): Promise<Buffer> {
+  const schema = JSON.stringify({ type: 'record', name, fields: [{ name: 'n', type: 'long' }] });
+  return withSchemaId(await register(subject, 'AVRO', schema), Buffer.from('808001', 'hex'));
+}
+
+async function decodedIn(topic: string, part: 'key' | 'value'): Promise<unknown[]> {
+  return (await recordsOf(topic, { limit: '1' })).map((it) => it[part]!.decoded?.text);
+}
+
+it.each([
+  ['another-value', 'A', 'key', []],
+  ['yet-another-value', 'B', 'value', []],
+  ['longs-C-value', 'C', 'key', []],
+  ['D', 'D', 'key', []],
+  ['longs-E-E', 'E', 'key', []],
+  ['F', 'F', 'value', [Buffer.from('0000000000000007', 'hex')]],
+] as const)(
+  'does not decode a long by the id of the subject %s',
+  async (subject, name, part, older) => {
+    const records = [...older, await eightBytesOf(subject, name)].map((it) => ({
+      value: 'v',
+      [part]: it,
+    }));
+    await fillTopic(broker, `longs-${name}`, 1, records);
+    expect(await decodedIn(`longs-${name}`, part)).toEqual([undefined]);
+  },
+);
+
+it.each([
+  ['short-G-key', 'G', 'key', 'nothing'],
+  ['H', 'H', 'value', 'nothing'],
+  ['short-I-I', 'I', 'value', 'nothing'],
+  ['J', 'J', 'key', 'a shorter one'],
+  ['copied-value', 'K', 'value', 'a shorter one'],
+  ['failed-value', 'L', 'value', 'a header'],
+] as const)('decodes eight bytes with the subject %s', async (subject, name, part, beside) => {
+  const bytes = await eightBytesOf(subject, name);
+  const older =
+    beside === 'a shorter one' ? [Buffer.concat([bytes.subarray(0, 5), Buffer.of(2)])] : [];
+  const headers = beside === 'a header' ? springHeaders('failed', 0) : [];
+  const records = [...older, bytes].map((it) => ({ value: 'v', headers, [part]: it }));
+  await fillTopic(broker, `short-${name}`, 1, records);
+  expect(await decodedIn(`short-${name}`, part)).toEqual(['{"n":8192}']);
 });
 
 it('lists subjects, and shows their versions', async () => {
@@ -295,7 +343,7 @@ it('shows the Protobuf message type of a record, and produces the requested type
   const decoded = (await recordsOf('mixed')).map(({ value }) => value!.decoded!);
   expect(decoded.map(({ text, message }) => [text, message])).toEqual([
     ['{"id":"a"}', 'Cancel'],
-    ['{"id":"a"}', undefined],
+    ['{"id":"a"}', 'Order'],
   ]);
   expect(await produceAs('Return')).toMatchObject({
     status: 400,

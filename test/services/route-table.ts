@@ -87,6 +87,7 @@ const CONSOLE: readonly Row[] = [
   ['GET /console/api/overview', 'filtered'],
   ['GET /console/api/findings', 'filtered', { query: 'name=billing' }],
   ['GET /console/api/schema/sample', 'schemas', { query: 'name=orders-value' }],
+  ['GET /console/api/schema/messages', 'schemas', { query: 'name=orders-value' }],
   ['GET /console/api/schemas', 'schemas'],
   ['GET /console/api/schema', 'schemas', { query: 'name=orders-value' }],
   ['GET /console/api/schema/comparison', 'schemas', { query: 'name=orders-value&newer=1&older=1' }],

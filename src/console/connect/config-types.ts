@@ -6,7 +6,11 @@ export const HIDDEN_VALUE = '[hidden]';
 export type ConnectorConfig = Readonly<Record<string, string>>;
 
 /** The body of the requests that validate, create and change a connector, and the response with its config. */
-export type ConnectorDraft = { readonly config: ConnectorConfig };
+export type ConnectorDraft = {
+  readonly config: ConnectorConfig;
+  /** A digest of each stored value when the config was read. With it, only the settings that the user has changed are written. */
+  readonly base?: ConnectorConfig | undefined;
+};
 
 export type PluginList = {
   readonly plugins: readonly { readonly className: string; readonly type: string }[];

@@ -1,6 +1,7 @@
 /** Validates, creates, changes and deletes connectors. The secrets of an existing config stay on the server. */
 import type { Request } from '../../http/fastify.ts';
 import { BadRequestError, NotFoundError, stringParam } from '../../http/query.ts';
+import { digestOf } from '../digest.ts';
 import { callForJson, pathSegment, type ServiceCall } from '../http-services.ts';
 import { bodyOf, nameOf } from '../request-fields.ts';
 import type { UserClient } from '../user-client.ts';
@@ -66,7 +67,8 @@ export async function readConfig(own: UserClient, request: Request): Promise<Con
     name,
     secrets.has(name) ? HIDDEN_VALUE : value,
   ]);
-  return { config: Object.fromEntries(shown) };
+  const base = Object.entries(config).map(([name, value]) => [name, digestOf(value)]);
+  return { config: Object.fromEntries(shown), base: Object.fromEntries(base) };
 }
 
 /** Validates a config. The query parameter `name` names the connector whose secrets it keeps, if there is one. */
@@ -74,9 +76,9 @@ export async function validateConfig(
   own: UserClient,
   { query, body }: Request,
 ): Promise<Validation> {
-  const draft = configOf(body);
+  const draft = draftOf(body);
   const call = await own.service('connect', 'change');
-  const { config, redact } = await withSecrets(call, stringParam('name', query['name']), draft);
+  const { config, redact } = await resolveDraft(call, stringParam('name', query['name']), draft);
   const path = `/connector-plugins/${pathSegment(config['connector.class'] ?? '')}/config/validate`;
   const { configs } = await callForJson<{ configs: RestSetting[] }>(
     call,
@@ -88,17 +90,16 @@ export async function validateConfig(
 }
 
 export async function createConnector(own: UserClient, { body }: Request): Promise<void> {
-  const config = configOf(body);
-  checkNoPlaceholder(config);
+  const draft = draftOf(body);
   const call = await own.service('connect', 'change');
+  const { config } = await resolveDraft(call, undefined, draft);
   await call('POST', '/connectors', { name: config['name'] ?? '', config });
 }
 
 export async function changeConnector(own: UserClient, request: Request): Promise<void> {
-  const [name, draft] = [nameOf(request), configOf(request.body)];
+  const [name, draft] = [nameOf(request), draftOf(request.body)];
   const call = await own.service('connect', 'change');
-  const { config, redact } = await withSecrets(call, name, draft);
-  checkNoPlaceholder(config);
+  const { config, redact } = await resolveDraft(call, name, draft);
   await call('PUT', `/connectors/${pathSegment(name)}/config`, config).catch(rethrow(redact));
 }
 
@@ -107,8 +108,13 @@ export async function deleteConnector(own: UserClient, request: Request): Promis
   await call('DELETE', `/connectors/${pathSegment(nameOf(request))}`);
 }
 
-function configOf(body: unknown): ConnectorConfig {
-  const config = bodyOf<ConnectorConfig>(bodyOf<ConnectorDraft>(body).config);
+function draftOf(body: unknown): ConnectorDraft {
+  const { config, base } = bodyOf<ConnectorDraft>(body);
+  return { config: configOf(config), base: base === undefined ? undefined : configOf(base) };
+}
+
+function configOf(given: unknown): ConnectorConfig {
+  const config = bodyOf<ConnectorConfig>(given);
   for (const [name, value] of Object.entries(config)) {
     if (typeof value !== 'string')
       throw new BadRequestError(`the value of ${name} must be a string`);
@@ -116,11 +122,27 @@ function configOf(body: unknown): ConnectorConfig {
   return config as ConnectorConfig;
 }
 
-/** Rejects a placeholder that stands for no stored secret, as in a config that was copied from another connector. */
-function checkNoPlaceholder(config: ConnectorConfig): void {
-  const name = Object.keys(config).find((it) => config[it] === HIDDEN_VALUE);
-  if (name !== undefined)
-    throw new BadRequestError(`${name} is the placeholder ${HIDDEN_VALUE}: enter its real value`);
+/**
+ * Rejects a placeholder that stands for no stored secret, as in a config that was copied from another connector, and
+ * one that has become part of a secret.
+ */
+async function checkNoPlaceholder(
+  call: ServiceCall,
+  config: ConnectorConfig,
+  stored: ConnectorConfig,
+): Promise<void> {
+  for (const [name, value] of Object.entries(config)) {
+    if (value === stored[name] || !value.includes(HIDDEN_VALUE)) continue;
+    if (value === HIDDEN_VALUE)
+      throw new BadRequestError(`${name} is the placeholder ${HIDDEN_VALUE}: enter its real value`);
+    // A stored value can be secret by its content alone, as a URL with a password is.
+    for (const each of [config, { ...config, ...stored }]) {
+      if (!(await secretNamesOf(call, each)).has(name)) continue;
+      throw new BadRequestError(
+        `${name} contains the placeholder ${HIDDEN_VALUE}: replace all of it with the new value`,
+      );
+    }
+  }
 }
 
 /** Returns a connector's config. A null value, which Connect treats as unset, is omitted. */
@@ -162,9 +184,7 @@ async function secretNamesOf(call: ServiceCall, config: ConnectorConfig): Promis
       passwords.add(`${prefix}.${it}`);
   }
   const isSecret = ([name, value]: readonly [string, string]): boolean =>
-    value !== '' &&
-    !VARIABLE.test(value) &&
-    (passwords.has(name) || SECRET_NAME.test(name) || SECRET_VALUE.test(value));
+    isSecretByItself(name, value) || (passwords.has(name) && value !== '' && !VARIABLE.test(value));
   return new Set(
     Object.entries(config)
       .filter(isSecret)
@@ -172,23 +192,63 @@ async function secretNamesOf(call: ServiceCall, config: ConnectorConfig): Promis
   );
 }
 
+function isSecretByItself(name: string, value: string): boolean {
+  return (
+    value !== '' && !VARIABLE.test(value) && (SECRET_NAME.test(name) || SECRET_VALUE.test(value))
+  );
+}
+
 type Redact = (message: string) => string;
 
-/** Replaces the placeholders of a draft with the stored secrets. `redact` removes these from an error message. */
-async function withSecrets(
+/** Returns the config that a draft stands for. `redact` removes the stored secrets from an error message. */
+async function resolveDraft(
   call: ServiceCall,
   name: string | undefined,
-  draft: ConnectorConfig,
+  { config: draft, base }: ConnectorDraft,
 ): Promise<{ readonly config: ConnectorConfig; readonly redact: Redact }> {
   const stored = name === undefined ? {} : await storedConfig(call, name);
   const kept = Object.entries(stored).filter(
     ([key, value]) => draft[key] === HIDDEN_VALUE && value !== '',
   );
+  const config =
+    base === undefined ? { ...draft, ...Object.fromEntries(kept) } : merge(base, draft, stored);
+  await checkNoPlaceholder(call, config, stored);
+  // Another client may have added a secret that the draft does not have.
+  const added = Object.entries(config).filter(
+    ([key, value]) => value !== draft[key] && isSecretByItself(key, value),
+  );
+  const secrets = [...kept, ...added].map(([, value]) => value);
   return {
-    config: { ...draft, ...Object.fromEntries(kept) },
-    redact: (message) =>
-      kept.reduce((text, [, secret]) => text.replaceAll(secret, HIDDEN_VALUE), message),
+    config,
+    redact: (message) => secrets.reduce((text, it) => text.replaceAll(it, HIDDEN_VALUE), message),
   };
+}
+
+/**
+ * Applies the user's changes to the config that is stored now.
+ * @throws BadRequestError If another client has changed one of the same settings, or the plug-in.
+ */
+function merge(
+  base: ConnectorConfig,
+  draft: ConnectorConfig,
+  stored: ConnectorConfig,
+): ConnectorConfig {
+  const [digests, ours, merged] = [base, draft, stored].map((it) => new Map(Object.entries(it)));
+  const isOriginal = (name: string, value: string | undefined): boolean =>
+    digests!.get(name) === (value === undefined ? undefined : digestOf(value));
+  const conflicts: string[] = [];
+  for (const name of new Set([...digests!.keys(), ...ours!.keys()])) {
+    const [value, current] = [ours!.get(name), merged!.get(name)];
+    const isUntouched = isOriginal(name, value) || (value === HIDDEN_VALUE && digests!.has(name));
+    if (value === current || (isUntouched && name !== 'connector.class')) continue;
+    if (!isOriginal(name, current)) conflicts.push(name);
+    else if (value === undefined) merged!.delete(name);
+    else merged!.set(name, value);
+  }
+  if (conflicts.length === 0) return Object.fromEntries(merged!);
+  throw new BadRequestError(
+    `another client has changed ${conflicts.join(', ')} since this form opened: reload the page, and edit again`,
+  );
 }
 
 function rethrow(redact: Redact): (error: Error) => never {

@@ -11,6 +11,7 @@ import type {
   ConnectorView,
   RunState,
 } from '../api-types.ts';
+import { digestOf } from '../digest.ts';
 import type { ServiceUser } from '../http-services.ts';
 import { callForJson, pathSegment } from '../http-services.ts';
 import { bodyOf, integerOf, nameOf } from '../request-fields.ts';
@@ -55,7 +56,8 @@ export async function describeConnector(
     (text) => ({ offsets: offsetsIn(text), offsetsError: null }),
     (error: Error) => ({ offsets: [], offsetsError: error.message }),
   );
-  return { ...summaryOf(name, status, info), ...offsets };
+  const configDigest = digestOf(Object.entries(info.config).sort());
+  return { ...summaryOf(name, status, info), ...offsets, configDigest };
 }
 
 export async function controlConnector(own: ServiceUser, request: Request): Promise<void> {

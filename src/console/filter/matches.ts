@@ -30,7 +30,10 @@ function contains(opened: DecodedRecord, search: string, encoded: Buffer): boole
   const { key, value, headers } = opened.record;
   const has = (bytes: Buffer | null): boolean =>
     bytes !== null && bytes.length >= encoded.length && bytes.includes(encoded);
-  if (has(key) || has(value)) return true;
+  // A chosen decoder says what the bytes mean: the long 55 does not contain a 7, although its last byte is that character.
+  const { decoders } = opened;
+  if (has(key) && (decoders.key === null || opened.keyData?.json === null)) return true;
+  if (has(value) && (decoders.value === null || opened.valueData?.json === null)) return true;
   if (headers.some((it) => it.key.includes(search) || has(it.value))) return true;
   return [opened.keyData, opened.valueData].some((it) => it?.json?.includes(search) === true);
 }

@@ -4,16 +4,14 @@ import { useState } from 'preact/hooks';
 import { AclOperation, CLUSTER_NAME, ResourceType } from '../../protocol/acl.ts';
 import type { Acl, NewQuota, NewUser } from '../api-types.ts';
 import { callApi, pathOf } from './api-client.ts';
+import { Dialog } from './changes/dialog.tsx';
 import { Field, Select } from './components.tsx';
-import { DialogButton } from './dialog.tsx';
 
-type Props = { readonly whenDone: () => void };
-
-/** The add button of each cluster table, by table name. */
-export const ADD_BUTTONS: { readonly [table: string]: (props: Props) => JSX.Element } = {
-  users: NewUserButton,
-  acls: NewAclButton,
-  quotas: NewQuotaButton,
+/** The label of the add button of each cluster table, and its dialog, by table name. */
+export const ADD_DIALOGS: { readonly [table: string]: readonly [string, () => JSX.Element] } = {
+  users: ['New user', NewUserDialog],
+  acls: ['New ACL', NewAclDialog],
+  quotas: ['New quota', NewQuotaDialog],
 };
 
 const MECHANISMS = [
@@ -21,27 +19,21 @@ const MECHANISMS = [
   ['SCRAM-SHA-256', 'SCRAM-SHA-256'],
 ] as const;
 
-function NewUserButton({ whenDone }: Props): JSX.Element {
+function NewUserDialog(): JSX.Element {
   const [user, setUser] = useState('');
   const [password, setPassword] = useState('');
   const [mechanism, setMechanism] = useState('SCRAM-SHA-512');
-  const add = (): Promise<unknown> => {
+  const add = async (): Promise<string> => {
     const made: NewUser = { user: user.trim(), password, mechanism };
-    return callApi('POST', pathOf('sheet', 'users'), made);
+    await callApi('POST', pathOf('sheet', 'users'), made);
+    return `Set the ${mechanism} password of ${made.user}`;
   };
   return (
-    <DialogButton
-      name="New user"
-      isMain
-      title="Create or update a SCRAM user"
-      action="Set"
-      work={add}
-      whenDone={whenDone}
-    >
+    <Dialog title="Create or update a SCRAM user" action="Set" work={add}>
       <Field label="Name" value={user} onChange={setUser} isRequired />
       <Field label="Password" type="password" value={password} onChange={setPassword} isRequired />
       <Select label="Mechanism" value={mechanism} choices={MECHANISMS} onChange={setMechanism} />
-    </DialogButton>
+    </Dialog>
   );
 }
 
@@ -73,16 +65,17 @@ const INITIAL_ACL: Acl = {
 };
 
 /** Creates the ACL that the form describes. A bare user name gets the type `User`, and the cluster has a fixed name. */
-function createAcl(acl: Acl): Promise<unknown> {
+async function createAcl(acl: Acl): Promise<string> {
   const principal = acl.principal.trim();
-  return callApi('POST', pathOf('sheet', 'acls'), {
+  await callApi('POST', pathOf('sheet', 'acls'), {
     ...acl,
     principal: principal.startsWith('User:') ? principal : `User:${principal}`,
     ...(acl.resourceType === 'CLUSTER' && { resourceName: CLUSTER_NAME, patternType: 'LITERAL' }),
   } satisfies Acl);
+  return `Added an ACL for ${principal}`;
 }
 
-function NewAclButton({ whenDone }: Props): JSX.Element {
+function NewAclDialog(): JSX.Element {
   const [acl, setAcl] = useState(INITIAL_ACL);
   const change =
     (field: keyof Acl) =>
@@ -90,14 +83,7 @@ function NewAclButton({ whenDone }: Props): JSX.Element {
       setAcl({ ...acl, [field]: value });
   const isCluster = acl.resourceType === 'CLUSTER';
   return (
-    <DialogButton
-      name="New ACL"
-      isMain
-      title="Add an ACL"
-      action="Add"
-      work={() => createAcl(acl)}
-      whenDone={whenDone}
-    >
+    <Dialog title="Add an ACL" action="Add" work={() => createAcl(acl)}>
       <Field
         label="User"
         value={acl.principal}
@@ -143,7 +129,7 @@ function NewAclButton({ whenDone }: Props): JSX.Element {
           />
         </div>
       )}
-    </DialogButton>
+    </Dialog>
   );
 }
 
@@ -159,30 +145,24 @@ const QUOTAS = [
  * The quota form. In Kafka, the connection rate quota applies only to IP addresses, and the others only to users and
  * client ids.
  */
-function NewQuotaButton({ whenDone }: Props): JSX.Element {
+function NewQuotaDialog(): JSX.Element {
   const [quota, setQuota] = useState('producer_byte_rate');
   const [user, setUser] = useState('');
   const [clientId, setClientId] = useState('');
   const [ip, setIp] = useState('');
   const [value, setValue] = useState('');
   const isOfAddress = quota === 'connection_creation_rate';
-  const add = (): Promise<unknown> => {
+  const add = async (): Promise<string> => {
     const names = isOfAddress ? { ip } : { user, clientId };
     const given = Object.entries(names).filter(([, name]) => name.trim() !== '');
     // `*` selects the default entity.
     const entity = given.map(([type, name]) => [type, name.trim() === '*' ? null : name.trim()]);
     const made: NewQuota = { ...Object.fromEntries(entity), quota, value: Number(value) };
-    return callApi('POST', pathOf('sheet', 'quotas'), made);
+    await callApi('POST', pathOf('sheet', 'quotas'), made);
+    return `Set ${quota} to ${value}`;
   };
   return (
-    <DialogButton
-      name="New quota"
-      isMain
-      title="Set a client quota"
-      action="Set"
-      work={add}
-      whenDone={whenDone}
-    >
+    <Dialog title="Set a client quota" action="Set" work={add}>
       <Select label="Quota" value={quota} choices={QUOTAS} onChange={setQuota} />
       {isOfAddress ? (
         <Field label="IP address" value={ip} onChange={setIp} placeholder="* for the default" />
@@ -193,6 +173,6 @@ function NewQuotaButton({ whenDone }: Props): JSX.Element {
         </div>
       )}
       <Field label="Limit" type="number" value={value} onChange={setValue} isRequired />
-    </DialogButton>
+    </Dialog>
   );
 }

@@ -4,14 +4,35 @@ import { dispatchSessionEvent, findSession } from './session.ts';
 /** A failed request. Its message is meant to be shown to the user. */
 export class ApiError extends Error {}
 
-const UNREACHABLE = "cannot reach the console's server: check that it is still running";
+/** What the request names does not exist. */
+export class MissingError extends ApiError {}
 
-export async function callApi<Answer>(
-  method: string,
-  path: string,
-  body?: object,
-): Promise<Answer> {
-  const text = await (await send(method, path, body, null)).text();
+/** No response has arrived, so the server may or may not have received the request. */
+class UnreachableError extends ApiError {}
+
+/** No response to a change has arrived, so the server may have made it. */
+export class LostResponseError extends ApiError {}
+
+const UNREACHABLE = "cannot reach the console's server: check that it is still running";
+/** The statuses with which a proxy reports that the server has not responded. */
+const GATEWAY_STATUSES = [502, 504];
+
+/** Sends a request that changes something. */
+export function callApi<Answer>(method: string, path: string, body?: object): Promise<Answer> {
+  return exchange<Answer>(method, path, body).catch((error: Error) => {
+    throw error instanceof UnreachableError ? new LostResponseError(error.message) : error;
+  });
+}
+
+/** Posts a request that changes nothing, such as a dry run. */
+export function ask<Answer>(path: string, body: object): Promise<Answer> {
+  return exchange('POST', path, body);
+}
+
+async function exchange<Answer>(method: string, path: string, body?: object): Promise<Answer> {
+  const text = await (await send(method, path, body, null)).text().catch(() => {
+    throw new UnreachableError(UNREACHABLE);
+  });
   return JSON.parse(text === '' ? '{}' : text) as Answer;
 }
 
@@ -53,13 +74,14 @@ async function send(
   if (json !== undefined) headers['content-type'] = 'application/json';
   const body = json === undefined ? null : JSON.stringify(json);
   const response = await fetch(path, { method, headers, body, signal }).catch(() => {
-    throw new ApiError(UNREACHABLE);
+    throw new UnreachableError(UNREACHABLE);
   });
   if (response.ok) return response;
+  if (GATEWAY_STATUSES.includes(response.status)) throw new UnreachableError(UNREACHABLE);
   // A request from before the login can be refused after it, which says nothing about the new session.
   if (response.status === 401 && findSession() === session) dispatchSessionEvent(true);
   const { error } = (await response.json().catch(() => ({}))) as { readonly error?: string };
-  throw new ApiError(error ?? response.statusText);
+  throw new (response.status === 404 ? MissingError : ApiError)(error ?? response.statusText);
 }
 
 export function get<Answer>(
@@ -69,7 +91,7 @@ export function get<Answer>(
   const text = new URLSearchParams(
     Object.entries(query).map(([name, value]) => [name, String(value)]),
   );
-  return callApi('GET', text.size === 0 ? path : `${path}?${text}`);
+  return exchange('GET', text.size === 0 ? path : `${path}?${text}`);
 }
 
 /** Like `get`, but fails if the server accepts the request and never responds, as a frozen process does. */
@@ -85,7 +107,11 @@ export async function getInTime<Answer>(path: string, timeoutMs: number): Promis
   }
 }
 
-/** Returns the API URL of a named resource, with the name escaped: `pathOf('topic', 'orders')`. */
-export function pathOf(what: string, name: string): string {
-  return `/console/api/${what}?${new URLSearchParams({ name })}`;
+/** Returns the API URL of a named resource, with the name and further parameters escaped: `pathOf('topic', 'orders')`. */
+export function pathOf(
+  what: string,
+  name: string,
+  query: Readonly<Record<string, string>> = {},
+): string {
+  return `/console/api/${what}?${new URLSearchParams({ name, ...query })}`;
 }

@@ -1,6 +1,8 @@
 /** The components that all pages share. */
 import type { ComponentChildren, JSX } from 'preact';
+import { useRef } from 'preact/hooks';
 import type { ColumnKind } from '../api-types.ts';
+import { withLineEndingsOf, withLineFeeds } from './line-endings.ts';
 import type { LoadState } from './use-polling.ts';
 
 export function ErrorMessage({ text }: { readonly text: string | null }): JSX.Element | null {
@@ -162,39 +164,54 @@ type FieldProps = {
   readonly isRequired?: boolean;
 };
 
-export function Field(props: FieldProps): JSX.Element {
-  const { label, value, onChange, type = 'text', placeholder = '', isRequired = false } = props;
+export function Field({ label, kind, isRequired = false, ...input }: FieldProps): JSX.Element {
   return (
-    <label class={props.kind}>
+    // biome-ignore lint/a11y/noLabelWithoutControl: TextInput renders the control
+    <label class={kind}>
       <span>{label}</span>
-      <input
-        // The cast is needed because Preact's types declare different attributes for each input type.
-        type={type as 'text'}
-        value={value}
-        placeholder={placeholder}
-        required={isRequired}
-        autocomplete="off"
-        spellcheck={false}
-        onInput={(event) => onChange(event.currentTarget.value)}
-      />
+      <TextInput autocomplete="off" required={isRequired} {...input} />
     </label>
   );
 }
 
 type TextAreaProps = Pick<FieldProps, 'label' | 'value' | 'onChange'> & { readonly rows: number };
 
-export function TextArea({ label, value, onChange, rows }: TextAreaProps): JSX.Element {
+export function TextArea({ label, ...input }: TextAreaProps): JSX.Element {
   return (
+    // biome-ignore lint/a11y/noLabelWithoutControl: TextInput renders the control
     <label>
       <span>{label}</span>
-      <textarea
-        rows={rows}
-        value={value}
-        spellcheck={false}
-        onInput={(event) => onChange(event.currentTarget.value)}
-      />
+      <TextInput {...input} />
     </label>
   );
+}
+
+type TextInputProps = Pick<FieldProps, 'value' | 'onChange' | 'type' | 'placeholder'> & {
+  /** If set, the control is a text area. */
+  readonly rows?: number;
+  readonly id?: string;
+  readonly list?: string;
+  readonly required?: boolean;
+  readonly autocomplete?: string;
+  readonly 'aria-invalid'?: boolean;
+  readonly 'aria-describedby'?: string;
+};
+
+/** An input, or a text area once the value has had a line break, which an input would drop. Line endings are kept. */
+export function TextInput(props: TextInputProps): JSX.Element {
+  const { value, onChange, type = 'text', rows, list, ...attributes } = props;
+  const hasLines = useRef(rows !== undefined);
+  hasLines.current ||= /[\r\n]/.test(value);
+  const shared = {
+    ...attributes,
+    value: withLineFeeds(value),
+    spellcheck: false,
+    onInput: (event: { readonly currentTarget: { readonly value: string } }) =>
+      onChange(withLineEndingsOf(value, event.currentTarget.value)),
+  };
+  if (hasLines.current) return <textarea rows={rows ?? 3} {...shared} />;
+  // The cast is needed because Preact's types declare different attributes for each input type.
+  return <input type={type as 'text'} list={list} {...shared} />;
 }
 
 export type Pair<Value = string> = { readonly key: string; readonly value: Value };
@@ -226,6 +243,7 @@ export function PairFields<Value extends string | null>(props: PairsProps<Value>
           <Field
             label={`${label} value${'isHex' in pair && pair.isHex ? ' (hex)' : ''}`}
             value={pair.value ?? ''}
+            placeholder={pair.value === null ? 'null' : ''}
             onChange={(value) => change(i, { value })}
           />
         </div>
@@ -250,14 +268,23 @@ export function partitionChoices(unset: string, count: number): Choices {
   return [['', unset], ...Array.from({ length: count }, (_, i) => [`${i}`, `${i}`] as const)];
 }
 
-type SelectProps = Pick<FieldProps, 'label' | 'value' | 'onChange'> & { readonly choices: Choices };
+type SelectProps = Pick<FieldProps, 'label' | 'value' | 'onChange' | 'isRequired'> & {
+  readonly choices: Choices;
+};
 
-export function Select({ label, value, onChange, choices }: SelectProps): JSX.Element {
+/** A value that is not among the choices gets a choice of its own, so that the field always shows what it holds. */
+export function Select(props: SelectProps): JSX.Element {
+  const { label, value, onChange, choices, isRequired = false } = props;
+  const all = choices.some(([it]) => it === value) ? choices : [[value, value], ...choices];
   return (
     <label>
       <span>{label}</span>
-      <select value={value} onChange={(event) => onChange(event.currentTarget.value)}>
-        {choices.map(([it, name]) => (
+      <select
+        value={value}
+        required={isRequired}
+        onChange={(event) => onChange(event.currentTarget.value)}
+      >
+        {all.map(([it, name]) => (
           <option key={it} value={it}>
             {name}
           </option>

@@ -1,31 +1,27 @@
 /** The editable table of a topic's or a broker's configs, with the overrides first. */
 import type { ComponentChildren, JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { ConfigView } from '../api-types.ts';
-import { callApi } from './api-client.ts';
+import type { BrokerView, ConfigView, TopicView } from '../api-types.ts';
+import { callApi, get, pathOf } from './api-client.ts';
+import { Dialog, openDialog } from './changes/dialog.tsx';
+import { type Target, topicTarget } from './changes/target.ts';
 import { Checkbox, Field, Select, Table } from './components.tsx';
-import { Dialog } from './dialog.tsx';
 import { useParams } from './location.ts';
 
-type Target = {
-  /** The API URL of the topic or the broker. */
-  readonly path: string;
-  /** The broker's id. Absent for a topic. */
-  readonly brokerId?: number;
-  readonly whenDone: () => void;
-};
+type Owner = TopicView | BrokerView;
 
-type Props = Target & {
-  readonly configs: readonly ConfigView[];
+type Props = {
+  readonly owner: Owner;
   /** Further fields, next to the search field. */
   readonly children?: ComponentChildren;
 };
 
-export function ConfigTable({ configs, children, ...target }: Props): JSX.Element {
+export function ConfigTable({ owner, children }: Props): JSX.Element {
   const params = useParams();
   const search = params.get('search');
-  const [changed, setChanged] = useState<ConfigView | null>(null);
-  const shown = configs.filter(({ name }) => name.includes(search.trim()));
+  const edit = (config: ConfigView): void =>
+    openDialog(<ConfigDialog owner={owner} config={config} />);
+  const shown = (owner.configs ?? []).filter(({ name }) => name.includes(search.trim()));
   return (
     <>
       <div class="tools">
@@ -49,12 +45,17 @@ export function ConfigTable({ configs, children, ...target }: Props): JSX.Elemen
               {it.isReadOnly ? (
                 it.name
               ) : (
-                <button type="button" class="link" onClick={() => setChanged(it)}>
+                <button type="button" class="link" onClick={() => edit(it)}>
                   {it.name}
                 </button>
               )}
             </td>
-            <td class={it.isSensitive ? 'dim' : ''}>{it.isSensitive ? 'hidden' : it.value}</td>
+            <td class={it.isSensitive ? 'dim' : ''}>
+              {it.isSensitive ? 'hidden' : it.value}
+              {it.fallback !== undefined && (
+                <small class="fallback">overrides {fallbackText(it)}</small>
+              )}
+            </td>
             <td class={it.isOwn ? '' : 'dim'}>
               {it.source}
               {it.isReadOnly && ', read-only'}
@@ -62,48 +63,77 @@ export function ConfigTable({ configs, children, ...target }: Props): JSX.Elemen
           </tr>
         ))}
       </Table>
-      {changed !== null && (
-        <ConfigDialog config={changed} onClose={() => setChanged(null)} {...target} />
-      )}
     </>
   );
 }
 
-type DialogProps = Target & { readonly config: ConfigView; readonly onClose: () => void };
+/** Describes what applies without an override: `1000 from all brokers (dynamic)`. */
+function fallbackText({ name, fallback, isSensitive }: ConfigView): string {
+  if (fallback === undefined) return 'the default';
+  const value = isSensitive ? 'a hidden value' : fallback.value || 'an empty value';
+  return `${fallback.name === name ? '' : `${fallback.name} = `}${value} from ${fallback.source}`;
+}
 
-function ConfigDialog({ path, brokerId, config, whenDone, onClose }: DialogProps): JSX.Element {
+function targetOf(owner: Owner, { name }: ConfigView): Target {
+  const identity = ({ configs }: Owner): unknown => configs?.find((it) => it.name === name);
+  if ('topicId' in owner)
+    return { ...topicTarget(owner, identity), name: `${name} of ${owner.name}` };
+  const read = (): Promise<Owner> => get(pathOf('broker', `${owner.brokerId}`));
+  return { name: `${name} of broker ${owner.brokerId}`, seen: owner, read, identity };
+}
+
+type DialogProps = { readonly owner: Owner; readonly config: ConfigView };
+
+function ConfigDialog({ owner, config }: DialogProps): JSX.Element {
   const [value, setValue] = useState(config.value ?? '');
   const [isDefault, setDefault] = useState(false);
   const ownScope = config.isClusterWide ? 'cluster' : 'broker';
   const [scope, setScope] = useState(ownScope);
   // An override can be removed only where it has been set.
   const isClusterWide = (isDefault ? ownScope : scope) === 'cluster';
-  const set = (): Promise<unknown> =>
-    callApi('PATCH', path, { configs: { [config.name]: isDefault ? null : value }, isClusterWide });
+  const isBroker = 'brokerId' in owner;
+  const ownName = isBroker ? `broker ${owner.brokerId}` : owner.name;
+  const what = `${config.name} of ${isClusterWide ? 'all brokers' : ownName}`;
+  const isOverridden = isClusterWide && config.isOwn && !config.isClusterWide;
+  const set = async (): Promise<string> => {
+    const path = isBroker ? pathOf('broker', `${owner.brokerId}`) : pathOf('topic', owner.name);
+    const configs = { [config.name]: isDefault ? null : value };
+    await callApi('PATCH', path, { configs, isClusterWide });
+    const exception = isOverridden ? `, but ${ownName} keeps its own value` : '';
+    return `${isDefault ? 'Reset' : 'Set'} ${what}${exception}`;
+  };
   return (
-    <Dialog title={config.name} action="Set" work={set} whenDone={whenDone} onClose={onClose}>
+    <Dialog
+      title={what}
+      action={`${isDefault ? 'Reset' : 'Set'} ${what}`}
+      target={targetOf(owner, config)}
+      work={set}
+    >
       {!isDefault && (
         <Field
           label="Value"
           type={config.isSensitive ? 'password' : 'text'}
           value={value}
           onChange={setValue}
+          isRequired={config.isSensitive === true}
         />
       )}
-      {!isDefault && brokerId !== undefined && (
+      {!isDefault && isBroker && (
         <Select
           label="Apply to"
           value={scope}
           choices={[
-            ['broker', `Broker ${brokerId}`],
+            ['broker', `Broker ${owner.brokerId}`],
             ['cluster', 'All brokers that do not override it'],
           ]}
           onChange={setScope}
         />
       )}
+      {isOverridden && <p>This does not affect {ownName}, which has its own value.</p>}
       {config.isOwn && (
         <Checkbox label="Reset to the default" isOn={isDefault} onChange={setDefault} />
       )}
+      {isDefault && <p>After the reset, {fallbackText(config)} applies.</p>}
     </Dialog>
   );
 }

@@ -2,9 +2,9 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { callApi, get } from './api-client.ts';
-import { ErrorMessage, Field, Select } from './components.tsx';
-import { DialogButton } from './dialog.tsx';
-import { usePolling } from './use-polling.ts';
+import { Dialog } from './changes/dialog.tsx';
+import { Field, LoadStatus, Select } from './components.tsx';
+import { useLoaded } from './use-polling.ts';
 
 type FieldSchema = {
   readonly type: string;
@@ -21,17 +21,13 @@ type OpenApi = {
 
 /** The fields that are always visible. The others are in a collapsed section. */
 const USUAL = ['api', 'topic', 'group', 'clientId', 'error', 'delayMs', 'connection', 'times'];
-/**
- * The reload interval of the OpenAPI document. It is long, because the document does not change while the broker runs.
- */
-const EVERY_MS = 3_600_000;
 
-export function FaultButton({ whenDone }: { readonly whenDone: () => void }): JSX.Element {
+export function FaultDialog(): JSX.Element {
   const [texts, setTexts] = useState<Readonly<Record<string, string>>>({});
   const load = async (): Promise<Fields> => {
     return (await get<OpenApi>('/testing/openapi.json')).components.schemas.Fault.properties;
   };
-  const { answer, problem } = usePolling('fields', load, EVERY_MS);
+  const { answer, problem } = useLoaded('fields', load);
   const all = Object.entries(answer ?? {}).filter(([, { readOnly }]) => readOnly !== true);
   const fieldOf = ([name, schema]: readonly [string, FieldSchema]): JSX.Element => (
     <FaultField
@@ -42,30 +38,26 @@ export function FaultButton({ whenDone }: { readonly whenDone: () => void }): JS
       onChange={(text) => setTexts({ ...texts, [name]: text })}
     />
   );
-  const add = (): Promise<unknown> => {
-    const given = all.filter(([name]) => (texts[name] ?? '').trim() !== '');
+  const given = all.filter(([name]) => (texts[name] ?? '').trim() !== '');
+  const add = async (): Promise<string> => {
     const values = given.map(([name, { type }]) => {
       const text = texts[name]!.trim();
+      if (type === 'boolean') return [name, text === 'true'];
       return [name, type === 'string' ? text : Number(text)];
     });
-    return callApi('POST', '/testing/faults', Object.fromEntries(values));
+    await callApi('POST', '/testing/faults', Object.fromEntries(values));
+    return 'Added the fault';
   };
+  const collapsed = given.filter(([name]) => !USUAL.includes(name));
   return (
-    <DialogButton
-      name="New fault"
-      isMain
-      title="Inject a fault"
-      action="Add"
-      work={add}
-      whenDone={whenDone}
-    >
-      <ErrorMessage text={problem} />
+    <Dialog title="Inject a fault" action="Add" isDisabled={answer === null} work={add}>
+      <LoadStatus answer={answer} problem={problem} />
       {all.filter(([name]) => USUAL.includes(name)).map(fieldOf)}
       <details>
-        <summary>More</summary>
+        <summary>More{collapsed.map(([name]) => ` · ${name} ${texts[name]}`)}</summary>
         {all.filter(([name]) => !USUAL.includes(name)).map(fieldOf)}
       </details>
-    </DialogButton>
+    </Dialog>
   );
 }
 
@@ -77,18 +69,17 @@ type FaultFieldProps = {
 };
 
 function FaultField({ name, schema, value, onChange }: FaultFieldProps): JSX.Element {
-  const { enum: words, type, description = '' } = schema;
-  if (words !== undefined) {
-    const choices = [['', ''], ...words.map((it) => [it, it] as const)] as const;
-    return <Select label={name} value={value} choices={choices} onChange={onChange} />;
-  }
+  const { type, description } = schema;
+  const words = type === 'boolean' ? ['true', 'false'] : schema.enum;
+  const field = { label: name, value, onChange };
   return (
-    <Field
-      label={name}
-      type={type === 'string' ? 'text' : 'number'}
-      value={value}
-      onChange={onChange}
-      placeholder={description}
-    />
+    <div class="hinted">
+      {words === undefined ? (
+        <Field {...field} type={type === 'string' ? 'text' : 'number'} />
+      ) : (
+        <Select {...field} choices={['', ...words].map((it) => [it, it] as const)} />
+      )}
+      <small>{description}</small>
+    </div>
   );
 }

@@ -52,6 +52,9 @@ export function useLocation(): PageLocation {
   return place;
 }
 
+/** The window event for a change of the URL's query by the page, for which the browser sends none. */
+export const QUERY_EVENT = 'odradek-query';
+
 type Changes = Readonly<Record<string, string>>;
 
 /** The query of the URL fragment, which holds a page's filters, so that they survive a reload and can be shared. */
@@ -86,6 +89,7 @@ export function useParams(): Params {
     const hash = query.size === 0 ? path : `${path}?${query}`;
     if (hash !== location.hash) history[method](null, '', hash);
     setText(currentQuery());
+    dispatchEvent(new Event(QUERY_EVENT));
   };
   const values = new URLSearchParams(text);
   return {

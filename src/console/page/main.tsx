@@ -1,6 +1,8 @@
 /** The entry point of the console's page. */
 import { type JSX, render } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
+import { DialogHost } from './changes/dialog.tsx';
+import { ResultMessage } from './changes/result.tsx';
 import { ConnectorForm } from './connect/connector-form.tsx';
 import { HealthBanner, HealthContext, useHealthPolling } from './health/health.tsx';
 import { type PageLocation, useLocation } from './location.ts';
@@ -50,6 +52,8 @@ function Console(): JSX.Element {
             <CurrentPage {...place} />
           )}
         </main>
+        <DialogHost key={JSON.stringify([place, isLoginNeeded])} />
+        <ResultMessage />
       </div>
     </HealthContext.Provider>
   );

@@ -1,7 +1,5 @@
 /** A record whose key and value are decoded lazily, at most once each: by a chosen decoder, or else by their schemas. */
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
-import { framedPart } from '../../schema/core/schema-id.ts';
-import { topicSubject } from '../../schema/core/subject-strategy.ts';
 import type { SchemaData, SchemaReader } from '../schemas/record-schemas.ts';
 import type { Decoders } from './decoders.ts';
 
@@ -10,7 +8,7 @@ const AUTOMATIC: Decoders = { key: null, value: null };
 export class DecodedRecord {
   readonly record: FetchedRecord;
   private readonly schemas: SchemaReader;
-  private readonly decoders: Decoders;
+  readonly decoders: Decoders;
   private keyRead: SchemaData | null | undefined;
   private valueRead: SchemaData | null | undefined;
 
@@ -38,6 +36,6 @@ export class DecodedRecord {
     if (bytes === null) return null;
     const decoder = this.decoders[part];
     if (decoder !== null) return decoder(bytes);
-    return this.schemas.read(framedPart(this.record, part), topicSubject(this.record.topic, part));
+    return this.schemas.read(this.record, part);
   }
 }

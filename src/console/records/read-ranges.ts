@@ -1,9 +1,11 @@
 /** Reads offset ranges of a topic's partitions, and holds one fetch response per leader at a time. */
+import { Admin } from '../../client/admin/admin.ts';
 import type { Client } from '../../client/client.ts';
 import type { ConsumerOptions } from '../../client/consumer/consumer-options.ts';
 import type { FetchedBatch, FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import { newTopicReader } from '../../client/consumer/topic-reader.ts';
 import { TransactionLabeller } from '../../client/consumer/transaction-labels.ts';
+import { topicPartitionKey } from '../../client/partition-offsets.ts';
 import { BadRequestError } from '../../http/query.ts';
 import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts';
 
@@ -62,6 +64,28 @@ export async function* readRanges<Range extends PartitionRange>(
     });
     consumer.pause(finished);
   }
+}
+
+/** Returns up to `count` of a topic's oldest records, from one partition after another. It skips offline partitions. */
+export async function readOldest(
+  client: Client,
+  name: string,
+  count: number,
+): Promise<FetchedRecord[]> {
+  const admin = new Admin(client);
+  const topic = await admin.topics.describeOne(name);
+  const logs = await admin.offsets.ranges([topic]);
+  const found: FetchedRecord[] = [];
+  for (const { partitionIndex: partition } of topic.partitions) {
+    const log = logs.get(topicPartitionKey({ topic: name, partition }));
+    if (log === undefined || log.start === log.end) continue;
+    const range = { partition, from: log.start, until: log.end };
+    for await (const { records } of readRanges(client, topic, [range])) {
+      found.push(...records.slice(0, count - found.length));
+      if (found.length === count) return found;
+    }
+  }
+  return found;
 }
 
 function recordsOf(batch: FetchedBatch): FetchedRecord[] {

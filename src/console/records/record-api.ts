@@ -44,7 +44,7 @@ const EXPORT_CHUNK_CHARS = 64 * 1024;
 export function readPage(own: UserClient, request: Request): Promise<RecordPage> {
   const query = parseRecordQuery(request.query);
   return own.read(async (reader) => {
-    const scan = new RecordScan(await select(own, reader, query), query);
+    const scan = new RecordScan(await select(own, reader, query, { skipsOffline: true }), query);
     const untilMs = nowMs() + PAGE_MS_MAX;
     const records: RecordView[] = [];
     for (let isOver = false; !scan.isDone && !isOver; ) {
@@ -52,8 +52,9 @@ export function readPage(own: UserClient, request: Request): Promise<RecordPage>
       isOver = scan.scanned >= PAGE_SCANNED_MAX || nowMs() >= untilMs;
       records.push(...scan.take(isOver));
     }
-    const { older, newer, scanned } = scan.progress();
-    return { records: query.isForward ? records.reverse() : records, older, newer, scanned };
+    const { older, newer, scanned, offline } = scan.progress();
+    if (query.isForward) records.reverse();
+    return { records, older, newer, scanned, ...(offline && { offline }) };
   });
 }
 
@@ -61,7 +62,9 @@ export function readPage(own: UserClient, request: Request): Promise<RecordPage>
 export async function searchRecords(own: UserClient, { body }: Request): Promise<StreamedBody> {
   const query = parseRecordQuery(bodyOf(body));
   const lines = own.stream(async function* (reader) {
-    yield* searchLines(new RecordScan(await select(own, reader, query), query));
+    yield* searchLines(
+      new RecordScan(await select(own, reader, query, { skipsOffline: true }), query),
+    );
   });
   return new StreamedBody({ 'content-type': 'application/jsonl' }, lines);
 }

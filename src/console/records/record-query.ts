@@ -33,6 +33,8 @@ export type Selection = {
   readonly bounds: LogBounds;
   /** The offset at which reading begins in each selected partition. */
   readonly begin: ReadonlyMap<number, number>;
+  /** The selected partitions that have no leader. They are not in `begin`. */
+  readonly offline: readonly number[];
   readonly matches: Matches;
   readonly schemas: RecordSchemas;
   readonly decoders: Decoders;
@@ -76,19 +78,29 @@ export function parseRecordQuery(fields: Readonly<Record<string, unknown>>): Rec
   };
 }
 
-/** Resolves a query against the current log of its topic. `client` is the Kafka client that will fetch the records. */
+/**
+ * Resolves a query against the current log of its topic. `client` is the Kafka client that will fetch the records.
+ * Unless `skipsOffline` is set, a partition without a leader is an error.
+ */
 export async function select(
   own: UserClient,
   client: Client,
   query: RecordQuery,
+  { skipsOffline = false }: { readonly skipsOffline?: boolean } = {},
 ): Promise<Selection> {
   const matches = matchesOf(query);
   const admin = new Admin(client);
   const topic = await findTopic(admin, query.topic);
-  const all = topic.partitions.map(({ partitionIndex }) => partitionIndex);
-  const partitions = query.partition === null ? all : all.filter((it) => it === query.partition);
-  if (partitions.length === 0) {
+  const selected = topic.partitions.filter(
+    (it) => it.partitionIndex === (query.partition ?? it.partitionIndex),
+  );
+  if (selected.length === 0) {
     throw new BadRequestError(`${query.topic} has no partition ${query.partition}`);
+  }
+  const offline = selected.filter((it) => it.leaderId < 0).map((it) => it.partitionIndex);
+  const partitions = selected.filter((it) => it.leaderId >= 0).map((it) => it.partitionIndex);
+  if (offline.length > 0 && (!skipsOffline || partitions.length === 0)) {
+    throw new BadRequestError(`${query.topic}-${offline[0]} is offline: it has no leader`);
   }
   const decoders = {
     key: await openDecoder(query.keyDecoder, () => own.readSchemas()),
@@ -96,7 +108,8 @@ export async function select(
   };
   const bounds = await admin.offsets.bounds(topic, partitions);
   const begin = await beginOf(client, topic, query, bounds);
-  return { client, topic, bounds, begin, matches, schemas: own.schemasFor(client), decoders };
+  const schemas = own.schemasFor(client);
+  return { client, topic, bounds, begin, offline, matches, schemas, decoders };
 }
 
 async function beginOf(

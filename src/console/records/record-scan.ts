@@ -114,7 +114,7 @@ export class RecordScan {
 
   /** Returns the progress, and the cursors on both sides of the records that have been taken. */
   progress(): Omit<ScanProgress, 'records'> {
-    const { begin, bounds } = this.selection;
+    const { begin, bounds, offline } = this.selection;
     const reached = new Map(this.sources.map((it) => [it.partition, this.reachedBy(it)]));
     const [older, newer] = this.isForward ? [begin, reached] : [reached, begin];
     const isOldest = [...older].every(([it, offset]) => offset <= bounds.start.get(it)!);
@@ -127,6 +127,7 @@ export class RecordScan {
       older: isOldest ? null : cursorOf(older),
       newer: cursorOf(newer),
       scanned: this.scanned,
+      ...(offline.length > 0 && { offline }),
       passed: Math.min(total, Math.max(passed, this.scanned)),
       total,
       state: this.isExhausted ? 'exhausted' : this.room === 0 ? 'full' : 'running',

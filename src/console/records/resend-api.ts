@@ -19,7 +19,7 @@ import { cursorOf, parseCursor, parseRecordQuery, type Selection, select } from 
 const OFFSETS_MAX = 1_000_000;
 
 export function resend(own: UserClient, { body }: Request): Promise<ResendResult> {
-  const { to, until, ...fields } = bodyOf<Resend>(body);
+  const { to, until, count, ...fields } = bodyOf<Resend>(body);
   if (to === '' || typeof (to ?? '') !== 'string')
     throw new BadRequestError('to must be the name of a topic, or null');
   if (until !== undefined && typeof until !== 'string')
@@ -30,6 +30,12 @@ export function resend(own: UserClient, { body }: Request): Promise<ResendResult
   return own.read(async (client) => {
     const source = await sourceOf(await select(own, client, query), until);
     const survey = await surveyRecords(client, source);
+    if (count !== undefined && count !== survey.count) {
+      throw new BadRequestError(
+        `the selection has changed from ${count} to ${survey.count} records, so none was sent`,
+      );
+    }
+    const { withoutOrigin, countByOrigin } = survey;
     return {
       count:
         to === undefined
@@ -40,7 +46,8 @@ export function resend(own: UserClient, { body }: Request): Promise<ResendResult
               await findTargets(client, survey, to, 'name the target topic'),
             ),
       abortedCount: survey.abortedCount,
-      originalTopics: survey.withoutOrigin === null ? [...survey.countByOrigin.keys()] : [],
+      originalTopics: withoutOrigin === null ? [...countByOrigin.keys()] : [],
+      ...(withoutOrigin !== null && countByOrigin.size > 0 && { withoutOrigin }),
       until: cursorOf(new Map(source.ranges.map((it) => [it.partition, it.end]))),
     };
   });

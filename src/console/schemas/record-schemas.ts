@@ -1,7 +1,13 @@
-/** Decodes keys and values to JSON, with the schemas that they refer to. */
+/**
+ * Decodes keys and values to JSON, with the schemas that they refer to.
+ *
+ * A big-endian long from 2^24 up has the form of Confluent's wire format: a zero byte, a schema id and three bytes of
+ * payload. Eight bytes are therefore decoded only with more evidence than their id: see `isMeant`.
+ */
 import { UserError } from '../../base/user-error.ts';
 import type { Client } from '../../client/client.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
+import { originOf } from '../../client/copy/dead-letter-headers.ts';
 import { AmbiguousIdError, type Candidate, findAmbiguity } from '../../schema/core/ambiguous-id.ts';
 import type { DataCodec } from '../../schema/core/data/codec.ts';
 import { NATURAL } from '../../schema/core/data/view.ts';
@@ -10,13 +16,25 @@ import { RegisteredSchema } from '../../schema/core/registered-schema.ts';
 import type { SchemaVersion } from '../../schema/core/registry/entities.ts';
 import { RegistryError } from '../../schema/core/registry/registry-error.ts';
 import type { RegistryView } from '../../schema/core/registry/registry-state.ts';
-import { type Framed, framedPart, type SchemaId, schemaKey } from '../../schema/core/schema-id.ts';
-import { contextPrefix } from '../../schema/core/subject-name.ts';
+import {
+  type Framed,
+  framedPart,
+  type RecordPart,
+  type SchemaId,
+  schemaKey,
+} from '../../schema/core/schema-id.ts';
+import { contextPrefix, parseSubject } from '../../schema/core/subject-name.ts';
 import { topicSubject } from '../../schema/core/subject-strategy.ts';
 import type { Serde } from '../../schema/serde.ts';
-import { findById, idsOfGuid, listContexts } from '../../schema-registry/core/lookup.ts';
+import {
+  findById,
+  idsOfGuid,
+  listContexts,
+  subjectVersionsOfId,
+} from '../../schema-registry/core/lookup.ts';
 import { referencedSchemas } from '../../schema-registry/core/parsed-schemas.ts';
 import { SCHEMA_TYPE_NAMES } from '../api-types.ts';
+import { readOldest } from '../records/read-ranges.ts';
 import type { ClusterSchemas } from './cluster-schemas.ts';
 
 export type SchemaData = {
@@ -26,13 +44,13 @@ export type SchemaData = {
   readonly note: string;
   /** The schema's subject in a registry of this cluster, or null if it has none. */
   readonly subject: string | null;
-  /** The name of the Protobuf message type, if it is not the first in the schema. */
+  /** The name of the Protobuf message type. */
   readonly message?: string;
 };
 
 export type SchemaReader = {
-  /** Decodes a key or value. Returns null if it carries no schema id. `subject` selects the context of that id. */
-  read(framed: Framed | null, subject: string): SchemaData | null;
+  /** Decodes a key or value. Returns null if it carries no schema id. */
+  read(record: FetchedRecord, part: RecordPart): SchemaData | null;
 };
 
 type OpenSchema = {
@@ -41,7 +59,22 @@ type OpenSchema = {
   /** The codec, or a string that explains why there is none. */
   readonly codec: DataCodec | string;
   readonly isAmbiguous?: boolean;
+  readonly isProtobuf?: boolean;
+  /** All subjects that have the schema, without their contexts. Unknown for an external registry. */
+  readonly subjects?: readonly string[];
 };
+
+/** What the keys or the values of a topic's oldest records contain. */
+type Evidence = {
+  /** Eight bytes that no schema decodes. */
+  readonly hasNumbers: boolean;
+  /** Data of another size that a schema decodes. */
+  readonly hasSchemaData: boolean;
+};
+
+const PARTS = ['key', 'value'] as const;
+const SAMPLE_RECORDS = 200;
+const LONG_BYTES = 8;
 
 /** No schema has the id 0. Data that begins with five zero bytes is usually a plain number. */
 const NO_ID = 0;
@@ -75,6 +108,10 @@ export class RecordSchemas implements SchemaReader {
   private unknownIdCount: number;
   /** The error that made the external registry unavailable, or null if there was none. */
   private silence: string | null;
+  /** The keys of `openById` that only possible longs have had so far. The external registry is not asked for them. */
+  private readonly onlyInLongs: Set<string> = new Set();
+  /** Null until a record needs it. */
+  private evidence: Readonly<Record<RecordPart, Evidence>> | null = null;
 
   constructor(schemas: ClusterSchemas, other: Serde | null, client: Client) {
     this.schemas = schemas;
@@ -90,54 +127,103 @@ export class RecordSchemas implements SchemaReader {
 
   /** Loads the schemas that these records refer to, which may have been registered recently. Call it before `read`. */
   async load(records: readonly FetchedRecord[]): Promise<void> {
+    const hasLongs = await this.open(records);
+    if (!hasLongs || this.evidence !== null) return;
+    const needsEvidence = (record: FetchedRecord, part: RecordPart): boolean => {
+      const framed = framedPart(record, part);
+      if (framed === null || !mayBeLong(record, part, framed)) return false;
+      const schema = this.schemaOf(record, part, framed);
+      return schema !== null && !isOfTopic(schema, record, part);
+    };
+    if (!records.some((record) => PARTS.some((part) => needsEvidence(record, part)))) return;
+    // The oldest records are the same for every page, search and export.
+    const sample = await readOldest(this.client, records[0]!.topic, SAMPLE_RECORDS);
+    await this.open(sample);
+    this.evidence = {
+      key: this.evidenceIn(sample, 'key'),
+      value: this.evidenceIn(sample, 'value'),
+    };
+  }
+
+  /** Looks up the schema ids of the records. Returns whether a key or value with an id may be a long. */
+  private async open(records: readonly FetchedRecord[]): Promise<boolean> {
+    let hasLongs = false;
     /** `areLongs`: every key or value that seems to refer to the schema could instead be a plain 8-byte long. */
     const ids = new Map<string, { id: SchemaId; subject: string; areLongs: boolean }>();
     for (const record of records) {
-      for (const part of ['key', 'value'] as const) {
+      for (const part of PARTS) {
         const framed = framedPart(record, part);
         if (framed === null || framed.schemaId === NO_ID) continue;
         const [id, subject] = [framed.schemaId, topicSubject(record.topic, part)];
         const key = schemaKey(id, subject);
-        ids.set(key, {
-          id,
-          subject,
-          areLongs: mayBeLong(framed) && ids.get(key)?.areLongs !== false,
-        });
+        const isLong = mayBeLong(record, part, framed);
+        hasLongs ||= isLong;
+        ids.set(key, { id, subject, areLongs: isLong && ids.get(key)?.areLongs !== false });
       }
     }
-    if (ids.size === 0) return;
+    if (ids.size === 0) return false;
     await this.catchUp();
     if (this.openById.size > KNOWN_IDS_MAX) {
-      for (const [id, schema] of this.openById) if (schema === null) this.openById.delete(id);
+      for (const [id, schema] of this.openById) {
+        if (schema !== null) continue;
+        this.openById.delete(id);
+        this.onlyInLongs.delete(id);
+      }
     }
     for (const [key, { id, subject, areLongs }] of ids) {
-      if (this.openById.has(key)) continue;
+      if (this.openById.has(key) && (areLongs || !this.onlyInLongs.delete(key))) continue;
+      if (areLongs) this.onlyInLongs.add(key);
       // A configured external registry takes precedence, because the records were probably written with it.
       const elsewhere = areLongs ? null : await this.findElsewhere(id, subject);
       const isFound =
         elsewhere !== null && (typeof elsewhere.codec !== 'string' || elsewhere.isAmbiguous);
       this.openById.set(key, isFound ? elsewhere : (this.findInCluster(id, subject) ?? elsewhere));
     }
+    return hasLongs;
   }
 
-  read(framed: Framed | null, ownSubject: string): SchemaData | null {
+  read(record: FetchedRecord, part: RecordPart): SchemaData | null {
+    const framed = framedPart(record, part);
     if (framed === null || framed.schemaId === NO_ID) return null;
-    const schema = this.openById.get(schemaKey(framed.schemaId, ownSubject)) ?? null;
-    if (schema === null) {
-      if (mayBeLong(framed)) return null;
-      const why = this.problem ?? 'not found in any schema registry of this cluster';
-      return { json: null, note: `schema ${framed.schemaId}: ${why}`, subject: null };
-    }
-    const { name, subject, codec } = schema;
-    if (typeof codec === 'string') return { json: null, note: `${name}: ${codec}`, subject };
-    try {
-      const json = codec.decode(framed.payload, NATURAL);
-      const message = codec.messageNameOf(framed.payload);
-      return { json, note: name, subject, ...(message !== null && { message }) };
-    } catch (error) {
-      if (!(error instanceof InvalidRecordError)) throw error;
-      return { json: null, note: `${name}: ${error.message}`, subject };
-    }
+    const schema = this.schemaOf(record, part, framed);
+    if (mayBeLong(record, part, framed) && !(schema && this.isMeant(schema, record, part)))
+      return null;
+    if (schema !== null) return decode(schema, framed);
+    const why = this.problem ?? 'not found in any schema registry of this cluster';
+    return { json: null, note: `schema ${framed.schemaId}: ${why}`, subject: null };
+  }
+
+  private schemaOf({ topic }: FetchedRecord, part: RecordPart, framed: Framed): OpenSchema | null {
+    return this.openById.get(schemaKey(framed.schemaId, topicSubject(topic, part))) ?? null;
+  }
+
+  /**
+   * Returns whether eight bytes were written with the schema whose id they seem to have. A subject that is named after
+   * its record is evidence only for a value, because long keys are common beside such values.
+   */
+  private isMeant(schema: OpenSchema, record: FetchedRecord, part: RecordPart): boolean {
+    if (isOfTopic(schema, record, part)) return true;
+    const { hasNumbers, hasSchemaData } = this.evidence![part];
+    if (hasNumbers) return false;
+    const framed = framedPart(record, part)!;
+    const key = schemaKey(framed.schemaId, topicSubject(record.topic, part));
+    if (hasSchemaData || !this.onlyInLongs.has(key)) return true;
+    const name = decode(schema, framed).message ?? recordNameOf(schema);
+    const names = name === null ? [] : [name, `${record.topic}-${name}`];
+    return part === 'value' && names.some((it) => schema.subjects?.includes(it));
+  }
+
+  private evidenceIn(sample: readonly FetchedRecord[], part: RecordPart): Evidence {
+    const isLong = (record: FetchedRecord): boolean => record[part]?.length === LONG_BYTES;
+    const decodes = (record: FetchedRecord): boolean => {
+      const framed = framedPart(record, part);
+      const schema = framed && this.schemaOf(record, part, framed);
+      return schema !== null && decode(schema, framed!).json !== null;
+    };
+    return {
+      hasNumbers: sample.some((it) => isLong(it) && it[part]![0] === 0 && !decodes(it)),
+      hasSchemaData: sample.some((it) => !isLong(it) && decodes(it)),
+    };
   }
 
   private async catchUp(): Promise<void> {
@@ -159,14 +245,23 @@ export class RecordSchemas implements SchemaReader {
     const [version] = versions;
     if (version === undefined) return null;
     const name = `${SCHEMA_TYPE_NAMES[version.schemaType]}, schema ${version.id}`;
-    const found = { name, subject: version.subject, codec: codecOf(view, version) };
+    const subjects = subjectVersionsOfId(view, version.id, version.subject, true)!.map(
+      (it) => parseSubject(it.subject).subject,
+    );
+    const found = {
+      name,
+      subject: version.subject,
+      codec: codecOf(view, version),
+      isProtobuf: version.schemaType === 'PROTOBUF',
+      subjects,
+    };
     if (versions.length === 1) return found;
     const candidates = versions.map((it) => candidateOf(view, it));
     const ambiguity = findAmbiguity(version.id, subject, candidates);
     if (ambiguity === null) return found;
     return ambiguity.hasDefault
       ? { ...found, name: `${name} of the default context (${ambiguity.text})` }
-      : { name, subject: null, codec: ambiguity.text };
+      : { name, subject: null, codec: ambiguity.text, subjects };
   }
 
   private async findElsewhere(schemaId: SchemaId, subject: string): Promise<OpenSchema | null> {
@@ -180,6 +275,7 @@ export class RecordSchemas implements SchemaReader {
           name: `${SCHEMA_TYPE_NAMES[found.type]}, ${name}`,
           subject: null,
           codec: found.codec,
+          isProtobuf: found.type === 'PROTOBUF',
         };
       }
       this.unknownIdCount++;
@@ -236,6 +332,33 @@ export function codecOf(view: RegistryView, version: SchemaVersion): DataCodec |
   }
 }
 
-function mayBeLong({ payload }: Framed): boolean {
-  return payload.length === LONG_PAYLOAD_BYTES;
+function decode({ name, subject, codec, isProtobuf }: OpenSchema, { payload }: Framed): SchemaData {
+  if (typeof codec === 'string') return { json: null, note: `${name}: ${codec}`, subject };
+  try {
+    const data = { json: codec.decode(payload, NATURAL), note: name, subject };
+    if (!isProtobuf) return data;
+    return { ...data, message: codec.messageNameOf(payload) ?? codec.recordName! };
+  } catch (error) {
+    if (!(error instanceof InvalidRecordError)) throw error;
+    return { json: null, note: `${name}: ${error.message}`, subject };
+  }
+}
+
+function recordNameOf({ codec }: OpenSchema): string | null {
+  return typeof codec === 'string' ? null : codec.recordName;
+}
+
+/** Returns whether the schema has the subject of the record's topic, or of a dead letter's original topic. */
+function isOfTopic(
+  { subjects = [] }: OpenSchema,
+  record: FetchedRecord,
+  part: RecordPart,
+): boolean {
+  if (subjects.includes(topicSubject(record.topic, part))) return true;
+  const origin = originOf(record.headers);
+  return origin !== null && subjects.includes(topicSubject(origin.topic, part));
+}
+
+function mayBeLong(record: FetchedRecord, part: RecordPart, { payload }: Framed): boolean {
+  return payload.length === LONG_PAYLOAD_BYTES && record[part]!.length === LONG_BYTES;
 }

@@ -1,9 +1,18 @@
 /** The handlers of the console's schema requests. */
 import type { Request } from '../../http/fastify.ts';
-import { BadRequestError, integerParam, stringParam } from '../../http/query.ts';
+import {
+  BadRequestError,
+  booleanParam,
+  ForbiddenError,
+  integerParam,
+  NotFoundError,
+  stringParam,
+} from '../../http/query.ts';
 import { explainRefusal, parseRefusal } from '../../schema/core/compatibility-messages.ts';
 import type {
+  MessageList,
   NewSchema,
+  RegisteredVersion,
   SchemaCheck,
   SchemaComparison,
   SchemaReference,
@@ -11,7 +20,7 @@ import type {
   SubjectList,
   SubjectView,
 } from '../api-types.ts';
-import { pathSegment } from '../http-services.ts';
+import { callForJson, pathSegment } from '../http-services.ts';
 import { bodyOf, nameOf, pageOf } from '../request-fields.ts';
 import type { UserClient } from '../user-client.ts';
 import { encodeBySubject } from './encode.ts';
@@ -19,7 +28,13 @@ import * as subjects from './subjects.ts';
 
 const SUBJECTS_DEFAULT = 200;
 
+/** With `fresh=true`, a request bypasses the cache of a remote registry. The page asks for that before a change. */
+function refreshIfAsked(own: UserClient, query: Request['query']): void {
+  if (booleanParam('fresh', query['fresh'])) own.remoteSchemas.forget();
+}
+
 export async function listSchemas(own: UserClient, { query }: Request): Promise<SubjectList> {
+  refreshIfAsked(own, query);
   const search = stringParam('search', query['search']) ?? '';
   const page = pageOf(query, SUBJECTS_DEFAULT);
   const view = await own.readSchemas((it) =>
@@ -29,13 +44,20 @@ export async function listSchemas(own: UserClient, { query }: Request): Promise<
 }
 
 export async function describeSubject(own: UserClient, request: Request): Promise<SubjectView> {
+  refreshIfAsked(own, request.query);
   const subject = nameOf(request);
   return subjects.describeSubject(await own.readSchemas(() => [subject]), subject);
 }
 
 export async function sampleOfSubject(own: UserClient, request: Request): Promise<SchemaSample> {
   const subject = nameOf(request);
-  return subjects.sampleOfSubject(await own.readSchemas(), subject);
+  const message = stringParam('message', request.query['message']) ?? null;
+  return subjects.sampleOfSubject(await own.readSchemas(), subject, message);
+}
+
+export async function listMessages(own: UserClient, request: Request): Promise<MessageList> {
+  const subject = nameOf(request);
+  return subjects.listMessages(await own.readSchemas(), subject);
 }
 
 export async function compareVersions(
@@ -58,27 +80,36 @@ export async function checkSchema(own: UserClient, request: Request): Promise<Sc
 export async function registerSchema(
   own: UserClient,
   request: Request,
-): Promise<{ readonly id: number }> {
+): Promise<RegisteredVersion> {
   const subject = nameOf(request);
-  const path = `/subjects/${pathSegment(subject)}/versions`;
+  const path = `/subjects/${pathSegment(subject)}`;
   const draft = draftOf(request.body);
   const { type: schemaType, schema, references } = draft;
   const registry = await own.service('schema-registry', 'change');
-  const response = await registry('POST', path, { schemaType, schema, references }).catch(
-    async (error: Error) => {
-      const refusal = parseRefusal(error.message);
-      if (refusal === null) throw error;
-      // A user who may not read the schemas still gets the registry's reasons.
-      const view = await own.readSchemas().catch(() => null);
-      throw new BadRequestError(
-        view === null
-          ? explainRefusal(refusal, null)
-          : subjects.explainRefusedDraft(view, subject, draft, refusal),
-      );
+  const body = { schemaType, schema, references };
+  // A registry reports success for a schema that the subject already has, without making it the latest version.
+  const existing = await callForJson<{ version: number }>(registry, 'POST', path, body).catch(
+    (error: Error) => {
+      // The registration reports its own reasons.
+      if ([NotFoundError, BadRequestError, ForbiddenError].some((it) => error instanceof it))
+        return null;
+      throw error;
     },
   );
+  const response = await registry('POST', `${path}/versions`, body).catch(async (error: Error) => {
+    const refusal = parseRefusal(error.message);
+    if (refusal === null) throw error;
+    // A user who may not read the schemas still gets the registry's reasons.
+    const view = await own.readSchemas().catch(() => null);
+    throw new BadRequestError(
+      view === null
+        ? explainRefusal(refusal, null)
+        : subjects.explainRefusedDraft(view, subject, draft, refusal),
+    );
+  });
   own.remoteSchemas.forget();
-  return { id: (JSON.parse(response) as { readonly id: number }).id };
+  const { id } = JSON.parse(response) as RegisteredVersion;
+  return { id, ...(existing !== null && { existingVersion: existing.version }) };
 }
 
 /** Sets a subject's compatibility level. The registry validates it. */

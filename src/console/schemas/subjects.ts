@@ -8,10 +8,10 @@ import {
   type Refusal,
   type SchemaPair,
 } from '../../schema/core/compatibility-messages.ts';
-import { sampleValue } from '../../schema/core/data/sample-value.ts';
+import { messageNames, sampleValue } from '../../schema/core/data/sample-value.ts';
 import type { Incompatibility } from '../../schema/core/incompatibility.ts';
 import { InvalidSchemaError } from '../../schema/core/parsed-schema.ts';
-import type { SchemaContents } from '../../schema/core/registry/entities.ts';
+import type { SchemaContents, SchemaVersion } from '../../schema/core/registry/entities.ts';
 import { RegistryError } from '../../schema/core/registry/registry-error.ts';
 import type { RegistryView } from '../../schema/core/registry/registry-state.ts';
 import { compareBothWays, incompatibilities, type ParsedSchema } from '../../schema/core/schema.ts';
@@ -21,6 +21,7 @@ import { findVersion, listSubjects, versionsOf } from '../../schema-registry/cor
 import { ParsedSchemaCache, referencedSchemas } from '../../schema-registry/core/parsed-schemas.ts';
 import { configInScope } from '../../schema-registry/core/settings.ts';
 import type {
+  MessageList,
   NewSchema,
   SchemaCheck,
   SchemaComparison,
@@ -29,6 +30,7 @@ import type {
   SubjectSummary,
   SubjectView,
 } from '../api-types.ts';
+import { textMatching } from './pattern-sample.ts';
 
 const VERSIONS_MAX = 100;
 
@@ -72,11 +74,30 @@ export function describeSubject(view: RegistryView, subject: string): SubjectVie
   };
 }
 
-export function sampleOfSubject(view: RegistryView, subject: string): SchemaSample {
+function latestOf(view: RegistryView, subject: string): SchemaVersion {
   const latest = findVersion(view, subject, 'latest');
   if (latest === null) throw new NotFoundError(`there is no subject ${subject}`);
+  return latest;
+}
+
+/** @param messageName The Protobuf message type. Null selects the first one. */
+export function sampleOfSubject(
+  view: RegistryView,
+  subject: string,
+  messageName: string | null = null,
+): SchemaSample {
+  const latest = latestOf(view, subject);
+  const options = { messageName, textMatching };
   return withUserErrors(() => ({
-    json: sampleValue(latest.schemaType, latest.schema, referencedSchemas(view, latest)),
+    json: sampleValue(latest.schemaType, latest.schema, referencedSchemas(view, latest), options),
+  }));
+}
+
+export function listMessages(view: RegistryView, subject: string): MessageList {
+  const latest = latestOf(view, subject);
+  if (latest.schemaType !== 'PROTOBUF') return { messages: [] };
+  return withUserErrors(() => ({
+    messages: messageNames(latest.schema, referencedSchemas(view, latest)),
   }));
 }
 

@@ -1,9 +1,5 @@
 /** What a test controls, through the library or the testing API: one broker or a whole cluster. */
-import type {
-  AdminServer,
-  ProcessView,
-  ReachableProcess,
-} from '../../broker/inspect/process-view.ts';
+import type { AdminServer, ReachableProcess } from '../../broker/inspect/process-view.ts';
 import type { EmbeddedConnect } from '../../connect/start/embedded-connect.ts';
 import { keepProcessAlive } from '../../platform/process/keep-process-alive.ts';
 import type { ClusterBroker } from '../../start/library/cluster-options.ts';
@@ -33,7 +29,7 @@ type Controls = {
   readonly cluster: ClusterControl | null;
   /** Throws with the reason once the broker or the cluster has stopped. */
   serving(): ClockTarget;
-  running(): readonly ProcessView[];
+  running(): readonly ReachableProcess[];
   brokers(): readonly Pick<ClusterBroker, 'nodeId' | 'bootstrapServers' | 'isRunning'>[];
   snapshot(): Promise<Snapshot>;
   restore(snapshot: Snapshot): Promise<void>;

@@ -118,12 +118,12 @@ it('creates a connector with validation, shows the root cause of its failure, ed
   await ui.open('');
   await ui.page.getByText(/^task 0 of export has failed: (?!.*Tolerance)/).waitFor();
   await ui.open('connect/export/edit');
-  expect(await field('value.converter.basic.auth.user.info').inputValue()).toBe('[hidden]');
+  expect(await field('value.converter.basic.auth.user.info').inputValue()).toBe('');
   await field('value.converter').fill('StringConverter');
   await ui.click('Save');
   await ui.row(/^0 Running/).waitFor();
   await ui.click('Delete');
-  await ui.click('Delete the connector');
+  await ui.confirm();
   await ui.row(/^archive/).waitFor();
   expect(await ui.row(/^export/).count()).toBe(0);
 });

@@ -157,7 +157,7 @@ it('alters a topic config, and deletes the topic', async () => {
   await page.getByRole('button', { name: 'retention.ms' }).last().click();
   await page.getByLabel('Value').fill('1000');
   await page.getByRole('button', { name: 'Set' }).click();
-  await page.getByRole('row', { name: /retention\.ms 1000 topic/ }).waitFor();
+  await page.getByRole('row', { name: /retention\.ms 1000 .*topic/ }).waitFor();
   await page.getByRole('button', { name: 'Delete', exact: true }).click();
   await page.getByRole('button', { name: 'Delete the topic' }).click();
   await page.getByRole('heading', { name: 'Topics' }).waitFor();
@@ -221,7 +221,7 @@ it('shows the lag of groups, and resets offsets', async () => {
     .getByRole('region', { name: 'Preview' })
     .getByRole('row', { name: '0 12 0' })
     .waitFor();
-  await page.getByRole('button', { name: 'Reset', exact: true }).click();
+  await ui.confirm();
   await page
     .getByRole('region', { name: 'Progress' })
     .getByRole('row', { name: /^orders 0 \d+ 0 / })
@@ -330,7 +330,7 @@ it('sets a quota, and removes it', async () => {
   await page.getByLabel('Limit').fill('1024');
   await page.getByRole('button', { name: 'Set' }).click();
   await ui.row('user alice').getByRole('button', { name: 'Remove' }).click();
-  await page.getByRole('button', { name: 'Remove entry' }).click();
+  await ui.confirm();
   await ui.row('user alice').waitFor({ state: 'detached' });
 });
 

@@ -43,7 +43,7 @@ it('shows the numbers and the stack trace of a dead letter, and sends it to its 
   await ui.click('Resend this record');
   expect(await ui.page.getByLabel('Back to the original topic: orders').isChecked()).toBe(true);
   await ui.review('resend');
-  await ui.click('Send 1 record');
+  await ui.confirm();
   await ui.page.getByText('Sent 1 record to orders').waitFor();
   expect(await bytesOf('orders -p 1')).toBe(await bytesOf('orders-dlt -o 1 -n 1'));
 });
@@ -56,13 +56,13 @@ it('sends the matching records that the dialog has counted to a chosen topic', a
   await ui.page.getByLabel('Back to the original topic').uncheck();
   await run('resend orders-dlt --to growing');
   await ui.page.getByLabel('Target topic').fill('parkd');
-  await ui.click('Send 2 records');
+  await ui.confirm();
   await ui.page
     .getByRole('dialog')
     .getByText(/parkd.*not exist/)
     .waitFor();
   await ui.page.getByLabel('Target topic').fill('parked');
-  await ui.click('Send 2 records');
+  await ui.confirm();
   await ui.page.getByText('Sent 2 records to parked').waitFor();
   expect(await run('consume parked -x')).toBe('{"id":0}\n{"id":2}\n');
 });
@@ -171,7 +171,7 @@ it("sets a subject's compatibility level", async () => {
   await ui.open('schemas/counts');
   await ui.click('Set compatibility');
   await ui.page.getByLabel('Level').selectOption('FULL');
-  await ui.click('Save');
+  await ui.confirm();
   await ui.page.getByText('FULL · 1 version').waitFor();
   expect(await run('schemas compatibility counts')).toBe('counts FULL\n');
 });

@@ -16,7 +16,9 @@ import {
 } from '../../console/troubled-clients.ts';
 import { until, untilSucceeds } from '../../support/until.js';
 import { startJavaWorker, startKafka } from './apache-kafka.ts';
-import { ConsolePage } from './console-page.ts';
+import { ConsolePage, WIDE } from './console-page.ts';
+import { testOrdinaryJobs } from './ordinary-jobs.ts';
+import { OtherClient } from './other-client.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'console-kafka-'));
 let kafka: Awaited<ReturnType<typeof startKafka>>;
@@ -203,7 +205,7 @@ it('registers a schema in the other process, produces a sample with it, and dele
   await ui.page.getByRole('cell', { name: /"amount":0,"note":.*"text"/ }).waitFor();
   await ui.open('schemas/salaries-value');
   await ui.click('Delete subject');
-  await ui.click('Delete the subject');
+  await ui.confirm();
   await ui.page.getByText('No schemas yet.').waitFor();
   expect(await subjects()).toEqual([]);
 });
@@ -237,9 +239,17 @@ it("creates a connector on Java's worker, shows the root cause of its failure, a
   await ui.click('Save');
   await ui.row(/^0 Running/).waitFor();
   await ui.click('Delete');
-  await ui.click('Delete the connector');
+  await ui.confirm();
   await ui.page.getByText('No connectors yet.').waitFor();
 });
+
+const root = new OtherClient(() => ({
+  bootstrapServers: kafka.bootstrapServers,
+  schemaRegistryUrl: registry.schemaRegistryUrl,
+  connectUrl: worker.url,
+  user: 'root:secret',
+}));
+testOrdinaryJobs(ui, root, WIDE, (path) => logIn('root', path));
 
 it('says that its data is stale when the cluster has died', async () => {
   await ui.open('');

@@ -1,7 +1,7 @@
 // Runs the console's browser tests. Installs Debian's Chromium if none is found. test/support/suite.js has the options.
 //
 //   npm run suite -- console --suite manage --case PATTERN   one file, and only the tests whose names match
-//   npm run suite -- console --all                           every file; that for Apache Kafka needs Java and Maven
+//   npm run suite -- console --all                           every file; they need Java, Maven and PostgreSQL
 //   SCREENSHOTS=1 npm run suite -- console                   also write the screenshots of docs/data/console.md
 //   REVIEW=DIR npm run suite -- console                      also write screenshots of many pages, in two widths and themes
 import { existsSync, readdirSync } from 'node:fs';
@@ -10,8 +10,17 @@ import { parseOptions, runSuite, selectByName } from '../../support/suite.js';
 
 const PACKAGE = 'chromium-headless-shell';
 const PATHS = [`/usr/bin/${PACKAGE}`, '/usr/bin/chromium', '/usr/bin/google-chrome'];
-/** The short form: the main pages, dead letters, and those of a test broker. */
-const SHORT = ['console', 'dead-letters', 'flow', 'offsets', 'overview', 'testing'];
+/** The short form: the main pages, destructive dialogs, passwords, dead letters, and the pages of a test broker. */
+const SHORT = [
+  'confirmations',
+  'connector-form',
+  'console',
+  'dead-letters',
+  'flow',
+  'offsets',
+  'overview',
+  'testing',
+];
 const ENDING = '.browser.ts';
 
 const options = parseOptions({ suite: { type: 'string', multiple: true } });

@@ -91,8 +91,8 @@ it('marks a stable group as stuck, and distinguishes committed lag from unread r
   await ui.show('group');
   await ui.review('group');
   await ui.click('Delete');
-  await ui.click('Delete the group');
-  await ui.page.getByRole('alert').filter({ hasText: 'packing has active members' }).waitFor();
+  await ui.dialog.getByText('1 active member, which must stop first').waitFor();
+  expect(await ui.submitButton.isDisabled()).toBe(true);
 });
 
 it('does not count an unknown lag as zero', async () => {
@@ -140,7 +140,7 @@ it('deletes a group', async () => {
   await commit('obsolete', 1);
   await ui.open('groups/obsolete');
   await ui.click('Delete');
-  await ui.click('Delete the group');
+  await ui.confirm();
   await ui.page.getByRole('heading', { name: 'Groups' }).waitFor();
   const groups = await withClient(broker, (_, admin) => admin.groups.list());
   expect(groups.map(({ groupId }) => groupId)).not.toContain('obsolete');
@@ -188,7 +188,7 @@ it('creates a topic with configs', async () => {
   await ui.click('Create');
   await ui.row('configured').waitFor();
   await ui.open('topics/configured/configs');
-  await ui.row('cleanup.policy compact topic').waitFor();
+  await ui.row(/^cleanup\.policy compact .* topic$/).waitFor();
 });
 
 it('shows broker configs, and sets and resets them for one broker or all', async () => {
@@ -203,11 +203,11 @@ it('shows broker configs, and sets and resets them for one broker or all', async
     await ui.click('log.retention.bytes');
     await ui.page.getByLabel('Value').fill('123456789');
     await ui.page.getByLabel('Apply to').selectOption(scope);
-    await ui.click('Set');
-    await ui.row(`log.retention.bytes 123456789 ${source}`).waitFor();
+    await ui.confirm();
+    await ui.row(`log.retention.bytes 123456789 overrides -1 from default ${source}`).waitFor();
     await ui.click('log.retention.bytes');
     await ui.page.getByLabel('Reset to the default').check();
-    await ui.click('Set');
+    await ui.confirm();
     await ui.row('log.retention.bytes -1 default').waitFor();
   }
 });
@@ -243,10 +243,10 @@ it('registers schemas, shows their diff, and deletes a version and the subject',
   await ui.review('subject');
   expect(await registered('/parcels%2Fvalue/versions')).toEqual([1, 2]);
   await ui.click('Delete version 2');
-  await ui.click('Delete the version');
+  await ui.confirm();
   await ui.page.getByText('BACKWARD · 1 version').waitFor();
   await ui.click('Delete subject');
-  await ui.click('Delete the subject');
+  await ui.confirm();
   await ui.page.getByText('No schemas yet.').waitFor();
   expect(await registered('')).toEqual([]);
 });

@@ -156,19 +156,14 @@ it("links a share group's start offset to its record", async () => {
   expect((await shown())['marked']).toBe('order 7 of partition 0');
 });
 
-async function useWindow(size: typeof WIDE): Promise<void> {
-  await ui.page.setViewportSize(size);
-  onTestFinished(() => ui.page.setViewportSize(WIDE));
-}
-
 async function deleteOffsets(topic: string): Promise<void> {
   await ui.click('Delete offsets');
   await ui.page.getByRole('dialog').getByLabel('Topic').selectOption(topic);
-  await ui.click('Delete the offsets');
+  await ui.confirm();
 }
 
 it("shows a group's offsets in full in a window of 390 px", async () => {
-  await useWindow(NARROW);
+  await ui.useWindow(NARROW);
   await openGroupAt('orders', 1, 1_234_567_890);
   const table = ui.page.getByRole('region', { name: 'Progress' });
   const link = table.getByRole('link', { name: '1,234,567,890' });
@@ -187,7 +182,7 @@ it.each([WIDE, NARROW])("deletes a group's offsets for one topic at $width px", 
   await withClient(broker, (it) => commitOffsets(it, group, places));
   const committed = () =>
     withClient(broker, async (_, admin) => [...(await admin.groups.offsetsByTopic(group)).keys()]);
-  await useWindow(size);
+  await ui.useWindow(size);
   await ui.open(`groups/${group}`);
   await ui.click('Delete offsets');
   await ui.click('Cancel');
@@ -202,7 +197,7 @@ it.each([WIDE, NARROW])("deletes a group's offsets for one topic at $width px", 
   await ui.click('Cancel');
   await ui.click('Delete offsets');
   await ui.review(`offsets-delete-${size.width}`);
-  await ui.click('Delete the offsets');
+  await ui.confirm();
   await ui.page.getByRole('heading', { name: 'Groups' }).waitFor();
   expect(await committed()).toEqual([]);
 });

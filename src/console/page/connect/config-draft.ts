@@ -1,6 +1,6 @@
 /** Edits the config of the connector form, and selects the settings that the form shows. */
 import { isJsonObject, type Json, parseJson, printJson } from '../../../base/json/lossless-json.ts';
-import type { ConnectorConfig, SettingView } from '../../connect/config-types.ts';
+import type { ConnectorConfig, PluginList, SettingView } from '../../connect/config-types.ts';
 
 export const CLASS_SETTING = 'connector.class';
 
@@ -30,6 +30,18 @@ export function configOfJson(text: string): ConnectorConfig | string {
   return Object.fromEntries(
     given.map(([name, it]) => [name, typeof it === 'string' ? it : printJson(it)]),
   );
+}
+
+/** Names each plug-in by its simple class name, or in full if another has the same. */
+export function pluginChoices(
+  plugins: PluginList['plugins'],
+): [className: string, label: string][] {
+  const simpleNames = plugins.map(({ className }) => className.split('.').at(-1)!);
+  return plugins.map(({ className, type }, at) => {
+    const simple = simpleNames[at]!;
+    const isUnique = simpleNames.indexOf(simple) === simpleNames.lastIndexOf(simple);
+    return [className, `${isUnique ? simple : className} (${type})`];
+  });
 }
 
 type Filter = {

@@ -1,14 +1,16 @@
 /** The form that creates or changes a connector. Connect validates the config while the user types. */
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import type {
-  ConnectorConfig,
-  ConnectorDraft,
-  PluginList,
-  SettingView,
-  Validation,
+import {
+  type ConnectorConfig,
+  type ConnectorDraft,
+  HIDDEN_VALUE,
+  type PluginList,
+  type SettingView,
+  type Validation,
 } from '../../connect/config-types.ts';
-import { callApi, get, pathOf } from '../api-client.ts';
+import { ask, callApi, get, pathOf } from '../api-client.ts';
+import { type Outcome, useChange } from '../changes/use-change.ts';
 import {
   Checkbox,
   ErrorMessage,
@@ -18,27 +20,25 @@ import {
   Select,
   TextArea,
 } from '../components.tsx';
-import { formatCount } from '../format.ts';
 import { linkTo } from '../location.ts';
-import { usePolling } from '../use-polling.ts';
-import { CLASS_SETTING, configOfJson, settingsToShow, withSetting } from './config-draft.ts';
+import { useLoaded } from '../use-polling.ts';
+import {
+  CLASS_SETTING,
+  configOfJson,
+  pluginChoices,
+  settingsToShow,
+  withSetting,
+} from './config-draft.ts';
 import { SettingField } from './setting-field.tsx';
 
 /** The pause in typing after which the config is validated. Validation may connect to a database. */
 const VALIDATE_AFTER_MS = 600;
-const PLUGINS_MS = 3_600_000;
 
 /** Shows the form for a new connector or, with `name`, for the config of an existing one. */
 export function ConnectorForm({ name }: { readonly name: string | null }): JSX.Element {
-  const [initial, setInitial] = useState<ConnectorConfig | null>(name === null ? {} : null);
-  const [problem, setProblem] = useState<string | null>(null);
-  useEffect(() => {
-    if (name === null) return;
-    get<ConnectorDraft>(pathOf('connector/config', name)).then(
-      ({ config }) => setInitial(config),
-      (error: Error) => setProblem(error.message),
-    );
-  }, [name]);
+  const load = async (): Promise<ConnectorDraft> =>
+    name === null ? { config: {} } : get(pathOf('connector/config', name));
+  const { answer: initial, problem } = useLoaded(name ?? '', load);
   const up = { name: name ?? 'Connect', link: linkTo('connect', name) };
   return (
     <>
@@ -54,36 +54,24 @@ function Editor({
   initial,
 }: {
   readonly name: string | null;
-  readonly initial: ConnectorConfig;
+  readonly initial: ConnectorDraft;
 }): JSX.Element {
-  const [config, setConfig] = useState(initial);
+  const [config, setConfig] = useState(initial.config);
   /** The text of the JSON editor, or null while the fields are shown. */
   const [json, setJson] = useState<string | null>(null);
-  const [refusal, setRefusal] = useState<string | null>(null);
-  const { settings, problem, validate } = useValidation(name, config);
+  const { isBusy, problem: refusal, run, clearProblem } = useChange();
+  const draft = { config, base: initial.base };
+  const { settings, problem, validate } = useValidation(name, draft);
   const parsed = json === null ? config : configOfJson(json);
   const editJson = (text: string): void => {
     setJson(text);
     const next = configOfJson(text);
     if (typeof next !== 'string') setConfig(next);
   };
-  const save = async (event: Event): Promise<void> => {
-    event.preventDefault();
-    setRefusal(null);
-    try {
-      const invalidCount = (await validate()).filter(({ errors }) => errors.length > 0).length;
-      if (invalidCount > 0)
-        return setRefusal(`Correct ${formatCount(invalidCount, 'setting')} first.`);
-      await (name === null
-        ? callApi('POST', '/console/api/connector', { config })
-        : callApi('PUT', pathOf('connector', name), { config }));
-      location.hash = linkTo('connect', name ?? config['name']!.trim());
-    } catch (error) {
-      setRefusal((error as Error).message);
-    }
-  };
+  const save = (): Promise<Outcome> => saveConnector(name, draft, validate);
+  // The form has no submit button, so that Enter in a field does not save a config that is half finished.
   return (
-    <form class="settings" onSubmit={save} onInput={() => setRefusal(null)}>
+    <form class="settings" onSubmit={(event) => event.preventDefault()} onInput={clearProblem}>
       <div class="tools">
         <Identity
           isNew={name === null}
@@ -98,7 +86,12 @@ function Editor({
         />
       </div>
       {json === null ? (
-        <Settings settings={settings} config={config} onChange={setConfig} />
+        <Settings
+          settings={settings}
+          stored={initial.config}
+          config={config}
+          onChange={setConfig}
+        />
       ) : (
         <TextArea label="Config" rows={18} value={json} onChange={editJson} />
       )}
@@ -113,9 +106,10 @@ function Editor({
         )}
       <div class="actions">
         <button
-          type="submit"
+          type="button"
           class="main"
-          disabled={typeof parsed === 'string' || config[CLASS_SETTING] === undefined}
+          onClick={(event) => event.currentTarget.form!.reportValidity() && run(save)}
+          disabled={isBusy || typeof parsed === 'string' || config[CLASS_SETTING] === undefined}
         >
           {name === null ? 'Create' : 'Save'}
         </button>
@@ -123,6 +117,22 @@ function Editor({
       </div>
     </form>
   );
+}
+
+async function saveConnector(
+  name: string | null,
+  draft: ConnectorDraft,
+  validate: Validated['validate'],
+): Promise<Outcome> {
+  const invalid = (await validate()).filter(({ errors }) => errors.length > 0);
+  if (invalid.length > 0)
+    throw new Error(`Correct ${invalid.map((it) => it.name).join(', ')} first.`);
+  await (name === null
+    ? callApi('POST', '/console/api/connector', draft)
+    : callApi('PUT', pathOf('connector', name), draft));
+  const saved = name ?? draft.config['name']!.trim();
+  const text = `${name === null ? 'Created' : 'Saved'} the connector ${saved}`;
+  return { text, link: linkTo('connect', saved) };
 }
 
 type DraftProps = {
@@ -138,15 +148,9 @@ function Identity({
   onChange,
 }: DraftProps & { readonly isNew: boolean; readonly isShown: boolean }): JSX.Element {
   const load = (): Promise<PluginList> => get('/console/api/connector/plugins');
-  const { answer, problem } = usePolling('plugins', load, PLUGINS_MS);
+  const { answer, problem } = useLoaded('plugins', load);
   const className = config[CLASS_SETTING] ?? '';
-  const choices = (answer?.plugins ?? []).map(
-    (it) => [it.className, `${it.className.split('.').at(-1)} (${it.type})`] as const,
-  );
-  // The config may name its plug-in by an alias, or one that is not installed.
-  const current = choices.some(([it]) => it === className)
-    ? []
-    : [[className, className || 'Select a plug-in'] as const];
+  const choices = pluginChoices(answer?.plugins ?? []);
   return (
     <>
       {isShown && isNew && (
@@ -161,7 +165,7 @@ function Identity({
         <Select
           label="Plug-in"
           value={className}
-          choices={[...current, ...choices]}
+          choices={className === '' ? [['', 'Select a plug-in'], ...choices] : choices}
           onChange={(it) => onChange(withSetting(config, CLASS_SETTING, it))}
         />
       )}
@@ -172,9 +176,13 @@ function Identity({
 
 function Settings({
   settings,
+  stored,
   config,
   onChange,
-}: DraftProps & { readonly settings: readonly SettingView[] }): JSX.Element | null {
+}: DraftProps & {
+  readonly settings: readonly SettingView[];
+  readonly stored: ConnectorConfig;
+}): JSX.Element | null {
   const [isAll, setAll] = useState(false);
   const [search, setSearch] = useState('');
   // A field that has been shown stays, so that it does not vanish while the user corrects it.
@@ -195,6 +203,7 @@ function Settings({
               key={it.name}
               setting={it}
               value={config[it.name] ?? ''}
+              hasSecret={stored[it.name] === HIDDEN_VALUE}
               onChange={(value) => onChange(withSetting(config, it.name, value))}
             />
           ))}
@@ -216,7 +225,8 @@ type Validated = {
   validate(): Promise<readonly SettingView[]>;
 };
 
-function useValidation(name: string | null, config: ConnectorConfig): Validated {
+function useValidation(name: string | null, draft: ConnectorDraft): Validated {
+  const { config } = draft;
   const [settings, setSettings] = useState<readonly SettingView[]>([]);
   const [problem, setProblem] = useState<string | null>(null);
   const path =
@@ -224,7 +234,7 @@ function useValidation(name: string | null, config: ConnectorConfig): Validated 
   const validate = async (
     isCurrent: () => boolean = () => true,
   ): Promise<readonly SettingView[]> => {
-    const found = await callApi<Validation>('POST', path, { config });
+    const found = await ask<Validation>(path, draft);
     if (isCurrent()) {
       setSettings(found.settings);
       setProblem(null);

@@ -3,12 +3,14 @@
  * users, ACLs and quotas.
  */
 import type { JSX } from 'preact';
+import { useRef } from 'preact/hooks';
 import type { BrokerView, ClusterTable, ColumnKind } from '../../api-types.ts';
-import { ADD_BUTTONS } from '../access-forms.tsx';
+import { ADD_DIALOGS } from '../access-forms.tsx';
 import { callApi, get, pathOf } from '../api-client.ts';
+import { Dialog, DialogButton } from '../changes/dialog.tsx';
+import type { Target } from '../changes/target.ts';
 import { LoadStatus, PageHeader, Select, Table, Tabs } from '../components.tsx';
 import { ConfigTable } from '../config-table.tsx';
-import { DialogButton } from '../dialog.tsx';
 import { formatDuration, formatNumber, formatSize } from '../format.ts';
 import { linkTo, useParams } from '../location.ts';
 import { usePolling } from '../use-polling.ts';
@@ -31,6 +33,11 @@ const EMPTY: { readonly [tab: string]: string } = {
   users: 'No SCRAM users.',
   acls: 'No ACLs.',
   quotas: 'No quotas.',
+};
+const ROW_NOUNS: { readonly [tab: string]: string } = {
+  users: 'user',
+  acls: 'ACL',
+  quotas: 'quota of',
 };
 
 export function ClusterPage({ tab }: { readonly tab: string }): JSX.Element {
@@ -62,42 +69,49 @@ function BrokerList(): JSX.Element {
 
 function BrokerConfigs(): JSX.Element {
   const params = useParams();
-  const path = pathOf('broker', params.get('broker'));
-  const { answer, problem, reload } = usePolling(path, () => get<BrokerView>(path), EVERY_MS);
-  if (answer === null) return <LoadStatus answer={answer} problem={problem} />;
-  const { brokerId, brokerIds, configs } = answer;
+  // The server chooses the first broker. That choice stays when the broker goes down.
+  const first = useRef('');
+  const chosen = params.get('broker');
+  const load = async (): Promise<BrokerView> => {
+    const view = await get<BrokerView>(pathOf('broker', chosen || first.current));
+    if (chosen === '') first.current = `${view.brokerId}`;
+    return view;
+  };
+  const { answer, problem } = usePolling(chosen, load, EVERY_MS);
+  const brokerId = chosen || first.current;
+  const select = (
+    <Select
+      label="Broker"
+      value={brokerId}
+      choices={(answer?.brokerIds ?? []).map((it) => [`${it}`, `${it}`] as const)}
+      onChange={(broker) => params.push({ broker })}
+    />
+  );
+  // The previous broker's configs must not stand under the name of the chosen one.
+  const shown = `${answer?.brokerId}` === brokerId ? answer : null;
   return (
     <>
-      <LoadStatus answer={answer} problem={problem} />
-      <ConfigTable
-        path={pathOf('broker', String(brokerId))}
-        brokerId={brokerId}
-        configs={configs}
-        whenDone={reload}
-      >
-        <Select
-          label="Broker"
-          value={String(brokerId)}
-          choices={brokerIds.map((it) => [`${it}`, `${it}`] as const)}
-          onChange={(broker) => params.push({ broker })}
-        />
-      </ConfigTable>
+      <LoadStatus answer={shown} problem={problem} />
+      {shown !== null && <ConfigTable owner={shown}>{select}</ConfigTable>}
+      {shown === null && answer !== null && <div class="tools">{select}</div>}
     </>
   );
 }
 
 function ClusterTableView({ name }: { readonly name: string }): JSX.Element {
   const path = pathOf('sheet', name);
-  const { answer, problem, reload } = usePolling(path, () => get<ClusterTable>(path), EVERY_MS);
+  const { answer, problem } = usePolling(path, () => get<ClusterTable>(path), EVERY_MS);
   if (answer === null) return <LoadStatus answer={answer} problem={problem} />;
   const { columns, count, rows, targets } = answer;
-  const AddButton = ADD_BUTTONS[name];
+  const [addLabel, AddDialog] = ADD_DIALOGS[name] ?? [''];
   const kinds = Object.fromEntries(columns.map((it) => [it.name, it.kind]));
   return (
     <>
-      {AddButton !== undefined && (
+      {AddDialog !== undefined && (
         <div class="tools">
-          <AddButton whenDone={reload} />
+          <DialogButton name={addLabel} isMain>
+            <AddDialog />
+          </DialogButton>
         </div>
       )}
       <LoadStatus answer={answer} problem={problem} />
@@ -115,15 +129,8 @@ function ClusterTableView({ name }: { readonly name: string }): JSX.Element {
             ))}
             {targets !== undefined && (
               <td>
-                <DialogButton
-                  name="Remove"
-                  title="Remove this entry?"
-                  action="Remove entry"
-                  isDangerous
-                  work={() => callApi('DELETE', path, targets[at])}
-                  whenDone={reload}
-                >
-                  <p>{row.join(' · ')}</p>
+                <DialogButton name="Remove">
+                  <RemoveDialog name={name} table={answer} at={at} />
                 </DialogButton>
               </td>
             )}
@@ -136,6 +143,36 @@ function ClusterTableView({ name }: { readonly name: string }): JSX.Element {
         </p>
       )}
     </>
+  );
+}
+
+type RemoveProps = { readonly name: string; readonly table: ClusterTable; readonly at: number };
+
+function RemoveDialog({ name, table, at }: RemoveProps): JSX.Element {
+  const path = pathOf('sheet', name);
+  const body = table.targets![at]!;
+  const what = `the ${ROW_NOUNS[name]} ${table.rows[at]!.join(' · ')}`;
+  const target: Target<ClusterTable> = {
+    name: what,
+    seen: table,
+    read: () => get(path),
+    identity: ({ rows, targets }) =>
+      rows[targets!.findIndex((it) => JSON.stringify(it) === JSON.stringify(body))],
+  };
+  const remove = async (): Promise<string> => {
+    await callApi('DELETE', path, body);
+    return `Removed ${what}`;
+  };
+  return (
+    <Dialog
+      title={`Remove ${what}?`}
+      action={`Remove ${what}`}
+      isDangerous
+      target={target}
+      work={remove}
+    >
+      <p>This cannot be undone.</p>
+    </Dialog>
   );
 }
 

@@ -1,10 +1,11 @@
 /** The page of one connector: its errors, tasks and offsets, and the buttons that control, edit and delete it. */
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
 import type { ConnectorAction, ConnectorOffset, ConnectorView } from '../../api-types.ts';
 import { callApi, get, pathOf } from '../api-client.ts';
+import { Dialog, DialogButton } from '../changes/dialog.tsx';
+import type { Target } from '../changes/target.ts';
+import { type Outcome, useChange } from '../changes/use-change.ts';
 import { ErrorMessage, LoadStatus, PageHeader, Table } from '../components.tsx';
-import { DialogButton } from '../dialog.tsx';
 import { formatNumber } from '../format.ts';
 import { linkTo } from '../location.ts';
 import { usePolling } from '../use-polling.ts';
@@ -17,14 +18,14 @@ type Act = (action: ConnectorAction) => void;
 
 export function ConnectorPage({ name }: { readonly name: string }): JSX.Element {
   const path = pathOf('connector', name);
-  const { answer, problem, reload } = usePolling(path, () => get<ConnectorView>(path), EVERY_MS);
-  const [refusal, setRefusal] = useState<string | null>(null);
-  const act: Act = (action) => {
-    setRefusal(null);
-    callApi('POST', pathOf('connector/action', name), action).then(reload, (error: Error) =>
-      setRefusal(error.message),
-    );
-  };
+  const { answer, problem } = usePolling(path, () => get<ConnectorView>(path), EVERY_MS);
+  const { isBusy, problem: refusal, run } = useChange();
+  const act: Act = (asked) =>
+    void run(async () => {
+      await callApi('POST', pathOf('connector/action', name), asked);
+      const task = asked.task === undefined ? '' : `task ${asked.task} of `;
+      return `Asked Connect to ${asked.action} ${task}${name}`;
+    });
   const isHalted = answer?.state === 'PAUSED' || answer?.state === 'STOPPED';
   const facts = answer && (
     <>
@@ -36,16 +37,22 @@ export function ConnectorPage({ name }: { readonly name: string }): JSX.Element 
       <PageHeader title={name} up={{ name: 'Connect', link: linkTo('connect') }} facts={facts}>
         {answer !== null && (
           <>
-            <button type="button" onClick={() => act({ action: isHalted ? 'resume' : 'pause' })}>
+            <button
+              type="button"
+              disabled={isBusy}
+              onClick={() => act({ action: isHalted ? 'resume' : 'pause' })}
+            >
               {isHalted ? 'Resume' : 'Pause'}
             </button>
-            <button type="button" onClick={() => act({ action: 'restart' })}>
+            <button type="button" disabled={isBusy} onClick={() => act({ action: 'restart' })}>
               Restart
             </button>
             <a class="button" href={linkTo('connect', name, 'edit')}>
               Edit
             </a>
-            <DeleteButton name={name} />
+            <DialogButton name="Delete">
+              <DeleteConnectorDialog connector={answer} />
+            </DialogButton>
           </>
         )}
       </PageHeader>
@@ -53,7 +60,7 @@ export function ConnectorPage({ name }: { readonly name: string }): JSX.Element 
       {answer !== null && (
         <>
           <Failures {...answer} />
-          <Tasks tasks={answer.tasks} act={act} />
+          <Tasks tasks={answer.tasks} act={act} isBusy={isBusy} />
           <Offsets {...answer} />
         </>
       )}
@@ -61,24 +68,32 @@ export function ConnectorPage({ name }: { readonly name: string }): JSX.Element 
   );
 }
 
-function DeleteButton({ name }: { readonly name: string }): JSX.Element {
-  const leave = (): void => {
-    location.hash = linkTo('connect');
+function DeleteConnectorDialog({ connector }: { readonly connector: ConnectorView }): JSX.Element {
+  const { name } = connector;
+  const path = pathOf('connector', name);
+  const target: Target<ConnectorView> = {
+    name: `the connector ${name}`,
+    seen: connector,
+    read: () => get(path),
+    identity: (view) => view.configDigest,
+  };
+  const remove = async (): Promise<Outcome> => {
+    await callApi('DELETE', path);
+    return { text: `Deleted the connector ${name}`, link: linkTo('connect') };
   };
   return (
-    <DialogButton
-      name="Delete"
+    <Dialog
       title={`Delete ${name}?`}
-      action="Delete the connector"
+      action={`Delete the connector ${name}`}
       isDangerous
-      work={() => callApi('DELETE', pathOf('connector', name))}
-      whenDone={leave}
+      target={target}
+      work={remove}
     >
       <p>
         This stops the connector and deletes its config. Its offsets are kept, so a new connector
         with the same name continues from them.
       </p>
-    </DialogButton>
+    </Dialog>
   );
 }
 
@@ -112,7 +127,9 @@ function Failures(connector: ConnectorView): JSX.Element | null {
   );
 }
 
-function Tasks({ tasks, act }: Pick<ConnectorView, 'tasks'> & { readonly act: Act }): JSX.Element {
+type TasksProps = Pick<ConnectorView, 'tasks'> & { readonly act: Act; readonly isBusy: boolean };
+
+function Tasks({ tasks, act, isBusy }: TasksProps): JSX.Element {
   return (
     <>
       <h2>Tasks</h2>
@@ -132,6 +149,7 @@ function Tasks({ tasks, act }: Pick<ConnectorView, 'tasks'> & { readonly act: Ac
               <button
                 type="button"
                 class="link"
+                disabled={isBusy}
                 onClick={() => act({ action: 'restart', task: id })}
               >
                 Restart task

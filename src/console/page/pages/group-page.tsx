@@ -1,13 +1,17 @@
 /** The page of one group: why it is stuck, if it is, its lag, its members, and the changes to its offsets. */
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
-import type { GroupProgress, GroupView, OffsetReset, ResetView } from '../../api-types.ts';
+import type { GroupProgress, GroupView } from '../../api-types.ts';
 import type { InFlightView } from '../../monitor/overview-types.ts';
-import { callApi, get, pathOf } from '../api-client.ts';
-import { Field, LoadStatus, Name, PageHeader, Select, Table } from '../components.tsx';
-import { DialogButton } from '../dialog.tsx';
+import { get, pathOf } from '../api-client.ts';
+import { DialogButton } from '../changes/dialog.tsx';
+import { LoadStatus, Name, PageHeader, Table } from '../components.tsx';
 import { formatCount, formatDuration, formatNumber } from '../format.ts';
-import { DeleteOffsetsButton } from '../groups/delete-offsets.tsx';
+import {
+  committedOf,
+  DeleteGroupDialog,
+  DeleteOffsetsDialog,
+  ResetOffsetsDialog,
+} from '../groups/group-dialogs.tsx';
 import { GroupState } from '../groups/group-state.tsx';
 import { LagChart } from '../groups/lag-chart.tsx';
 import {
@@ -17,10 +21,11 @@ import {
   noteGroup,
   partitionKey,
 } from '../groups/lag-history.ts';
+import { OffsetCell } from '../groups/offset-cell.tsx';
 import { SmallTrend } from '../groups/trend.tsx';
 import { Gaps } from '../health/findings.tsx';
 import { useStuckReasons } from '../health/health.tsx';
-import { linkTo, linkToRecord } from '../location.ts';
+import { linkTo } from '../location.ts';
 import { usePolling } from '../use-polling.ts';
 import { Reasons } from './why-page.tsx';
 
@@ -34,7 +39,7 @@ export function GroupPage({ name }: { readonly name: string }): JSX.Element {
     noteGroup(group);
     return group;
   };
-  const { answer, problem, reload } = usePolling(path, load, EVERY_MS);
+  const { answer, problem } = usePolling(path, load, EVERY_MS);
   const facts = answer && (
     <>
       <GroupState state={answer.state} stuckReason={stuckReason} /> · {answer.protocol} group ·{' '}
@@ -45,10 +50,20 @@ export function GroupPage({ name }: { readonly name: string }): JSX.Element {
     <>
       <PageHeader title={name} up={{ name: 'Groups', link: linkTo('groups') }} facts={facts}>
         {answer !== null && answer.progress.length > 0 && (
-          <ResetButton name={name} progress={answer.progress} whenDone={reload} />
+          <DialogButton name="Reset offsets">
+            <ResetOffsetsDialog group={answer} />
+          </DialogButton>
         )}
-        {answer !== null && <DeleteOffsetsButton group={answer} whenDone={reload} />}
-        {answer !== null && <DeleteButton {...answer} />}
+        {answer !== null && committedOf(answer).length > 0 && (
+          <DialogButton name="Delete offsets">
+            <DeleteOffsetsDialog group={answer} />
+          </DialogButton>
+        )}
+        {answer !== null && (
+          <DialogButton name="Delete">
+            <DeleteGroupDialog group={answer} />
+          </DialogButton>
+        )}
       </PageHeader>
       <Reasons name={name} />
       <LoadStatus answer={answer} problem={problem} />
@@ -123,30 +138,6 @@ function Members({ protocol, assignor, members }: GroupView): JSX.Element {
   );
 }
 
-function DeleteButton({ groupId, members }: GroupView): JSX.Element {
-  const leave = (): void => {
-    location.hash = linkTo('groups');
-  };
-  return (
-    <DialogButton
-      name="Delete"
-      title={`Delete ${groupId}?`}
-      action="Delete the group"
-      isDangerous
-      work={() => callApi('DELETE', pathOf('group', groupId))}
-      whenDone={leave}
-    >
-      <p>
-        This permanently deletes the group and its committed offsets. A consumer that joins it again
-        starts according to <code>auto.offset.reset</code>.
-      </p>
-      {members.length > 0 && (
-        <p>The group has {formatCount(members.length, 'active member')}, which must stop first.</p>
-      )}
-    </DialogButton>
-  );
-}
-
 type ProgressProps = { readonly group: string; readonly progress: readonly GroupProgress[] };
 
 function Progress({ group, progress }: ProgressProps): JSX.Element {
@@ -187,19 +178,6 @@ function Progress({ group, progress }: ProgressProps): JSX.Element {
   );
 }
 
-function OffsetCell({
-  topic,
-  partition,
-  offset,
-}: Pick<GroupProgress, 'topic' | 'partition' | 'offset'>): JSX.Element {
-  const text = formatNumber(offset);
-  return (
-    <td class="number">
-      {offset === null ? text : <a href={linkToRecord({ topic, partition, offset })}>{text}</a>}
-    </td>
-  );
-}
-
 /** Shows the records that members of a share group have acquired but not yet acknowledged. */
 function InFlight({ group }: { readonly group: string }): JSX.Element {
   const path = pathOf('group/in-flight', group);
@@ -226,7 +204,7 @@ function InFlight({ group }: { readonly group: string }): JSX.Element {
           'Held for': 'number',
           Member: 'text',
         }}
-        empty="No member currently holds records."
+        empty={answer === null ? undefined : 'No member currently holds records.'}
       >
         {held.map(({ topic, partition, memberId, records, heldMs }) => (
           <tr key={`${topic}-${partition} ${memberId}`}>
@@ -241,98 +219,6 @@ function InFlight({ group }: { readonly group: string }): JSX.Element {
         ))}
       </Table>
       <Gaps gaps={gaps} />
-    </>
-  );
-}
-
-type ResetProps = {
-  readonly name: string;
-  readonly progress: readonly GroupProgress[];
-  readonly whenDone: () => void;
-};
-
-const TARGETS = [
-  ['earliest', 'Earliest offset'],
-  ['latest', 'Latest offset'],
-  ['offset', 'Specific offset'],
-  ['time', 'Point in time'],
-] as const;
-
-function ResetButton({ name, progress, whenDone }: ResetProps): JSX.Element {
-  const topics = [...new Set(progress.map(({ topic }) => topic))];
-  const [chosen, setTopic] = useState('');
-  const topic = topics.includes(chosen) ? chosen : topics[0]!;
-  const [target, setTarget] = useState('earliest');
-  const [offset, setOffset] = useState('0');
-  const [time, setTime] = useState('');
-  const timeMs = new Date(time).getTime();
-  const to = targetOf(target, Number(offset), timeMs);
-  const resetKey = JSON.stringify([topic, to]);
-  const reset = (isExecuted: boolean): Promise<readonly ResetView[]> => {
-    const asked: OffsetReset = { topic, to, isExecuted };
-    return callApi('POST', pathOf('group/offsets', name), asked);
-  };
-  return (
-    <DialogButton
-      name="Reset offsets"
-      title={`Reset the offsets of ${name}`}
-      action="Reset"
-      isDangerous
-      work={() => reset(true)}
-      whenDone={whenDone}
-    >
-      <Select
-        label="Topic"
-        value={topic}
-        choices={topics.map((it) => [it, it] as const)}
-        onChange={setTopic}
-      />
-      <Select label="Reset to" value={target} choices={TARGETS} onChange={setTarget} />
-      {target === 'offset' && (
-        <Field label="Offset" type="number" value={offset} onChange={setOffset} />
-      )}
-      {target === 'time' && (
-        <Field label="Time" type="datetime-local" value={time} onChange={setTime} isRequired />
-      )}
-      {(target !== 'time' || !Number.isNaN(timeMs)) && (
-        <Preview key={resetKey} resetKey={resetKey} topic={topic} load={() => reset(false)} />
-      )}
-    </DialogButton>
-  );
-}
-
-function targetOf(target: string, offset: number, timeMs: number): OffsetReset['to'] {
-  if (target === 'offset') return offset;
-  if (target === 'time') return { timeMs };
-  return target as 'earliest' | 'latest';
-}
-
-type PreviewProps = {
-  readonly resetKey: string;
-  readonly topic: string;
-  readonly load: () => Promise<readonly ResetView[]>;
-};
-
-/** Shows the result of a dry run of the reset. */
-function Preview({ resetKey, topic, load }: PreviewProps): JSX.Element {
-  const { answer, problem } = usePolling(resetKey, load, EVERY_MS);
-  return (
-    <>
-      <LoadStatus answer={answer} problem={problem} />
-      {answer !== null && problem === null && (
-        <Table
-          label="Preview"
-          columns={{ Partition: 'number', 'Current offset': 'number', 'New offset': 'number' }}
-        >
-          {answer.map(({ partition, currentOffset, newOffset }) => (
-            <tr key={partition}>
-              <td class="number">{partition}</td>
-              <OffsetCell topic={topic} partition={partition} offset={currentOffset} />
-              <OffsetCell topic={topic} partition={partition} offset={newOffset} />
-            </tr>
-          ))}
-        </Table>
-      )}
     </>
   );
 }

@@ -2,12 +2,13 @@
 import type { JSX } from 'preact';
 import { SCHEMA_TYPE_NAMES, type SubjectList, type SubjectSummary } from '../../api-types.ts';
 import { get } from '../api-client.ts';
+import { DialogButton } from '../changes/dialog.tsx';
 import { Name, PageHeader } from '../components.tsx';
 import { HAS_REGISTRY } from '../features.ts';
 import { formatNumber } from '../format.ts';
 import { type Column, ListView, useList } from '../lists/list.tsx';
 import { linkTo } from '../location.ts';
-import { NewSubjectButton, RegistryAdvice } from '../schemas/schema-forms.tsx';
+import { NewSubjectDialog, RegistryAdvice } from '../schemas/schema-forms.tsx';
 
 const EVERY_MS = 5000;
 
@@ -30,7 +31,13 @@ export function SchemasPage(): JSX.Element {
   });
   return (
     <>
-      <PageHeader title="Schemas">{HAS_REGISTRY && <NewSubjectButton />}</PageHeader>
+      <PageHeader title="Schemas">
+        {HAS_REGISTRY && (
+          <DialogButton name="New schema" isMain>
+            <NewSubjectDialog />
+          </DialogButton>
+        )}
+      </PageHeader>
       <ListView
         list={list}
         label="Schemas"

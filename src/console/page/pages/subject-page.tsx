@@ -1,5 +1,6 @@
 /** The page of one subject: its versions, the differences between them, and the form for the next version. */
 import type { JSX } from 'preact';
+import { useRef } from 'preact/hooks';
 import {
   SCHEMA_TYPE_NAMES,
   type SchemaComparison,
@@ -7,14 +8,16 @@ import {
   type SubjectView,
 } from '../../api-types.ts';
 import { get, pathOf } from '../api-client.ts';
+import { DialogButton } from '../changes/dialog.tsx';
 import { LoadStatus, Name, PageHeader, Select } from '../components.tsx';
 import { HAS_REGISTRY } from '../features.ts';
 import { formatCount, formatTime } from '../format.ts';
 import { linkTo, type Params, useParams } from '../location.ts';
 import { CompatibilityResult, SchemaDiff } from '../schemas/schema-components.tsx';
 import {
-  CompatibilityButton,
-  DeleteSchemaButton,
+  CompatibilityDialog,
+  DeleteSubjectDialog,
+  DeleteVersionDialog,
   NextVersionForm,
 } from '../schemas/schema-forms.tsx';
 import { readableSchema } from '../schemas/schema-text.ts';
@@ -24,17 +27,23 @@ const EVERY_MS = 5000;
 
 export function SubjectPage({ name }: { readonly name: string }): JSX.Element {
   const path = pathOf('schema', name);
-  const { answer, problem, reload } = usePolling(path, () => get<SubjectView>(path), EVERY_MS);
   const params = useParams();
+  /** The version that was the latest when the page loaded, or after the user's last change. Polling does not move it. */
+  const opened = useRef<number | null>(null);
+  const changeCount = useRef(0);
+  const load = async (): Promise<SubjectView> => {
+    const before = changeCount.current;
+    const view = await get<SubjectView>(path);
+    if (before === changeCount.current) opened.current ??= view.versions[0]!.version;
+    return view;
+  };
+  const { answer, problem } = usePolling(path, load, EVERY_MS);
   const showLatest = (): void => {
+    changeCount.current++;
+    opened.current = null;
     params.replace({ version: '', compare: '' });
-    reload();
     scrollTo(0, 0);
   };
-  const leave = (): void => {
-    location.hash = linkTo('schemas');
-  };
-  const latest = answer?.versions[0];
   const facts =
     answer === null
       ? ''
@@ -43,33 +52,48 @@ export function SubjectPage({ name }: { readonly name: string }): JSX.Element {
     <>
       <PageHeader title={name} up={{ name: 'Schemas', link: linkTo('schemas') }} facts={facts}>
         {answer !== null && HAS_REGISTRY && (
-          <CompatibilityButton subject={name} level={answer.compatibility} whenDone={reload} />
+          <>
+            <DialogButton name="Set compatibility">
+              <CompatibilityDialog view={answer} />
+            </DialogButton>
+            <DialogButton name="Delete subject">
+              <DeleteSubjectDialog view={answer} />
+            </DialogButton>
+          </>
         )}
-        {answer !== null && HAS_REGISTRY && <DeleteSchemaButton subject={name} whenDone={leave} />}
       </PageHeader>
       <LoadStatus answer={answer} problem={problem} />
-      {answer !== null && <Versions {...answer} params={params} whenDeleted={showLatest} />}
-      {latest !== undefined && (
-        <NextVersionForm
-          key={latest.version}
-          subject={name}
-          latest={latest}
-          whenDone={showLatest}
-        />
+      {answer !== null && (
+        <>
+          <Versions
+            view={answer}
+            version={params.get('version') || `${opened.current ?? answer.versions[0]!.version}`}
+            params={params}
+            whenDeleted={showLatest}
+          />
+          <NextVersionForm view={answer} whenDone={showLatest} />
+        </>
       )}
     </>
   );
 }
 
-type VersionsProps = SubjectView & { readonly params: Params; readonly whenDeleted: () => void };
+type VersionsProps = {
+  readonly view: SubjectView;
+  readonly version: string;
+  readonly params: Params;
+  readonly whenDeleted: () => void;
+};
 
 /** Shows a version with its differences from another. By default, the latest is compared with the one before it. */
-function Versions({ subject, versions, params, whenDeleted }: VersionsProps): JSX.Element {
-  const find = (version: string): SchemaVersionView | undefined =>
-    versions.find((it) => String(it.version) === version);
-  const shown = find(params.get('version')) ?? versions[0]!;
+function Versions({ view, version, params, whenDeleted }: VersionsProps): JSX.Element {
+  const { subject, versions } = view;
+  const find = (wanted: string): SchemaVersionView | undefined =>
+    versions.find((it) => String(it.version) === wanted);
+  const shown = find(version);
   const compare = params.get('compare');
-  const other = compare === '' ? versions[versions.indexOf(shown) + 1] : find(compare);
+  const other =
+    compare === '' ? versions.find((it) => it.version < Number(version)) : find(compare);
   const choices = versions.map(({ version }) => [`${version}`, `${version}`] as const);
   return (
     <>
@@ -77,28 +101,55 @@ function Versions({ subject, versions, params, whenDeleted }: VersionsProps): JS
         <div class="tools">
           <Select
             label="Version"
-            value={String(shown.version)}
+            value={version}
             choices={choices}
-            onChange={(version) => params.push({ version, compare: '' })}
+            onChange={(it) => params.push({ version: it, compare: '' })}
           />
           <Select
             label="Compared with"
             value={String(other?.version ?? 'none')}
-            choices={[['none', 'none'], ...choices.filter(([it]) => it !== String(shown.version))]}
-            onChange={(version) => params.push({ compare: version })}
+            choices={[['none', 'none'], ...choices.filter(([it]) => it !== version)]}
+            onChange={(it) => params.push({ version, compare: it })}
           />
         </div>
-        {HAS_REGISTRY && versions.length > 1 && (
-          <DeleteSchemaButton subject={subject} version={shown.version} whenDone={whenDeleted} />
+        {HAS_REGISTRY && versions.length > 1 && shown !== undefined && (
+          <DialogButton name={`Delete version ${version}`}>
+            <DeleteVersionDialog view={view} version={shown.version} whenDeleted={whenDeleted} />
+          </DialogButton>
         )}
       </div>
+      {shown === undefined ? (
+        <p class="empty">
+          {subject} has no version {version}.
+        </p>
+      ) : (
+        <Version subject={subject} shown={shown} other={other} />
+      )}
+    </>
+  );
+}
+
+type VersionProps = {
+  readonly subject: string;
+  readonly shown: SchemaVersionView;
+  readonly other: SchemaVersionView | undefined;
+};
+
+function Version({ subject, shown, other }: VersionProps): JSX.Element {
+  return (
+    <>
       <p class="facts">{factsOf(shown)}</p>
       {shown.references.length > 0 && <References {...shown} />}
       {other === undefined ? (
         <pre class="text">{readableSchema(shown)}</pre>
       ) : (
         <>
-          <Readers subject={subject} newer={shown.version} older={other.version} />
+          <Readers
+            key={`${shown.version} ${other.version}`}
+            subject={subject}
+            newer={shown.version}
+            older={other.version}
+          />
           <SchemaDiff older={readableSchema(other)} newer={readableSchema(shown)} />
         </>
       )}

@@ -2,6 +2,8 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { callApi, get } from '../api-client.ts';
+import { Dialog, DialogButton } from '../changes/dialog.tsx';
+import { useChange } from '../changes/use-change.ts';
 import {
   Checkbox,
   Field,
@@ -12,10 +14,11 @@ import {
   Tabs,
   ToolForm,
 } from '../components.tsx';
-import { FaultButton } from '../fault-form.tsx';
+import { FaultDialog } from '../fault-form.tsx';
+import { IS_TEST_CLUSTER } from '../features.ts';
 import { formatNumber, formatTime } from '../format.ts';
 import { linkTo } from '../location.ts';
-import { usePolling } from '../use-polling.ts';
+import { type LoadState, usePolling } from '../use-polling.ts';
 
 const EVERY_MS = 2000;
 const TABS = [
@@ -50,39 +53,52 @@ export function TestingPage({ tab }: { readonly tab: string }): JSX.Element {
   );
 }
 
-/** Returns a function that runs a button's action, and the error of the last action, if it failed. */
-function useAction(
-  whenDone: () => void,
-): readonly [(work: Promise<unknown>) => void, string | null] {
-  const [problem, setProblem] = useState<string | null>(null);
-  const run = (work: Promise<unknown>): void => {
-    work.then(
-      () => {
-        setProblem(null);
-        whenDone();
-      },
-      (error: Error) => setProblem(error.message),
-    );
+type Actions = {
+  /** Sends a request below `/testing/`, and shows the sentence `done` when it has succeeded. */
+  act(request: readonly [method: string, path: string, body?: object], done: string): void;
+  readonly isBusy: boolean;
+  /** Shows that an action is running, or the error of the last action or load. */
+  readonly status: JSX.Element;
+};
+
+function useActions({ answer, problem }: LoadState<unknown>): Actions {
+  const { isBusy, problem: refusal, run } = useChange();
+  return {
+    act: ([method, path, body], done) =>
+      void run(() => callApi(method, `/testing/${path}`, body).then(() => done)),
+    isBusy,
+    status: (
+      <>
+        <LoadStatus answer={answer} problem={refusal ?? problem} />
+        {isBusy && (
+          <p class="working" role="status">
+            Working …
+          </p>
+        )}
+      </>
+    ),
   };
-  return [run, problem];
 }
 
 type Fault = { readonly id: number; readonly hits: number; readonly [field: string]: unknown };
 
 function Faults(): JSX.Element {
   const load = (): Promise<Items<Fault>> => get('/testing/faults');
-  const { answer, problem, reload } = usePolling('faults', load, EVERY_MS);
-  const [run, refusal] = useAction(reload);
+  const loaded = usePolling('faults', load, EVERY_MS);
+  const { answer } = loaded;
+  const { act, isBusy, status } = useActions(loaded);
   return (
     <>
       <div class="tools">
-        <FaultButton whenDone={reload} />
+        <DialogButton name="New fault" isMain>
+          <FaultDialog />
+        </DialogButton>
       </div>
-      <LoadStatus answer={answer} problem={refusal ?? problem} />
+      {status}
       <Table
         label="Faults"
         columns={{ Fault: 'text', Hits: 'number', Actions: 'text' }}
-        empty="No faults."
+        empty={answer === null ? undefined : 'No faults.'}
       >
         {(answer?.items ?? []).map(({ id, hits, ...fields }) => (
           <tr key={id}>
@@ -95,13 +111,20 @@ function Faults(): JSX.Element {
             </td>
             <td class="number">{formatNumber(hits)}</td>
             <td>
-              <button type="button" onClick={() => run(callApi('DELETE', `/testing/faults/${id}`))}>
+              <button
+                type="button"
+                disabled={isBusy}
+                onClick={() => act(['DELETE', `faults/${id}`], 'Removed the fault')}
+              >
                 Remove
               </button>
             </td>
           </tr>
         ))}
       </Table>
+      <p class="note">
+        Faults never hit the console's own requests, such as those of <i>Produce a record</i>.
+      </p>
     </>
   );
 }
@@ -113,22 +136,24 @@ type Broker = {
 };
 
 const BROKER_ACTIONS = [
-  ['stop', 'Stop'],
-  ['kill', 'Kill'],
-  ['restart', 'Restart'],
+  ['stop', 'Stop', 'Stopped'],
+  ['kill', 'Kill', 'Killed'],
+  ['restart', 'Restart', 'Restarted'],
 ] as const;
 
 function Brokers(): JSX.Element {
   const load = (): Promise<Items<Broker>> => get('/testing/brokers');
-  const { answer, problem, reload } = usePolling('brokers', load, EVERY_MS);
-  const [run, refusal] = useAction(reload);
+  const loaded = usePolling('brokers', load, EVERY_MS);
+  const { answer } = loaded;
+  const { act, isBusy, status } = useActions(loaded);
   return (
     <>
-      <LoadStatus answer={answer} problem={refusal ?? problem} />
+      {status}
       <Table
         label="Brokers"
+        kind="controls"
         columns={{ Broker: 'text', Address: 'text', State: 'text', Actions: 'text' }}
-        empty="No brokers."
+        empty={answer === null ? undefined : 'No brokers.'}
       >
         {(answer?.items ?? []).map(({ nodeId, bootstrapServers, isRunning }) => (
           <tr key={nodeId}>
@@ -136,22 +161,30 @@ function Brokers(): JSX.Element {
             <td>{bootstrapServers}</td>
             <td>{isRunning ? 'Running' : 'Down'}</td>
             <td>
-              {BROKER_ACTIONS.map(([action, label]) => (
-                <span key={action}>
+              <span class="tools">
+                {BROKER_ACTIONS.map(([action, label, done]) => (
                   <button
+                    key={action}
                     type="button"
                     aria-label={`${label} broker ${nodeId}`}
-                    disabled={!isRunning && action !== 'restart'}
-                    onClick={() => run(callApi('POST', `/testing/brokers/${nodeId}/${action}`))}
+                    disabled={!IS_TEST_CLUSTER || isBusy || (!isRunning && action !== 'restart')}
+                    onClick={() =>
+                      act(['POST', `brokers/${nodeId}/${action}`], `${done} broker ${nodeId}`)
+                    }
                   >
                     {label}
-                  </button>{' '}
-                </span>
-              ))}
+                  </button>
+                ))}
+              </span>
             </td>
           </tr>
         ))}
       </Table>
+      {!IS_TEST_CLUSTER && (
+        <p class="note">
+          To stop, kill and restart brokers, start a cluster with <code>--brokers</code>.
+        </p>
+      )}
     </>
   );
 }
@@ -167,24 +200,28 @@ const STEPS = [
 
 function Clock(): JSX.Element {
   const load = (): Promise<Now> => get('/testing/time');
-  const { answer, problem, reload } = usePolling('time', load, EVERY_MS);
-  const [run, refusal] = useAction(reload);
+  const loaded = usePolling('time', load, EVERY_MS);
+  const { answer } = loaded;
+  const { act, isBusy, status } = useActions(loaded);
   const [by, setBy] = useState('');
   const [expireSessions, setExpireSessions] = useState(false);
-  const turn = (change: object): void => run(callApi('POST', '/testing/time', change));
-  const advance = (duration: string): void => turn({ advance: duration, expireSessions });
+  const turn = (change: object, done: string): void => act(['POST', 'time', change], done);
+  const advance = (duration: string): void =>
+    turn({ advance: duration, expireSessions }, `Advanced the clock by ${duration}`);
   return (
     <>
-      <LoadStatus answer={answer} problem={refusal ?? problem} />
+      {status}
       <p class="clock">{answer === null ? '' : formatTime(Date.parse(answer.now))}</p>
       <ToolForm onSend={() => advance(by)}>
         {STEPS.map(([duration, name]) => (
-          <button key={duration} type="button" onClick={() => advance(duration)}>
+          <button key={duration} type="button" disabled={isBusy} onClick={() => advance(duration)}>
             {name}
           </button>
         ))}
         <Field label="Duration" value={by} onChange={setBy} placeholder="1h30m" isRequired />
-        <button type="submit">Advance</button>
+        <button type="submit" disabled={isBusy}>
+          Advance
+        </button>
         <Checkbox
           label="Expire group member sessions"
           isOn={expireSessions}
@@ -192,13 +229,25 @@ function Clock(): JSX.Element {
         />
       </ToolForm>
       <div class="tools">
-        <button type="button" onClick={() => turn({ frozen: true })}>
+        <button
+          type="button"
+          disabled={isBusy}
+          onClick={() => turn({ frozen: true }, 'Froze the clock')}
+        >
           Freeze
         </button>
-        <button type="button" onClick={() => turn({ frozen: false })}>
+        <button
+          type="button"
+          disabled={isBusy}
+          onClick={() => turn({ frozen: false }, 'Resumed the clock')}
+        >
           Resume
         </button>
-        <button type="button" onClick={() => turn({ set: Date.now() })}>
+        <button
+          type="button"
+          disabled={isBusy}
+          onClick={() => turn({ set: Date.now() }, 'Set the clock')}
+        >
           Set to browser time
         </button>
       </div>
@@ -214,27 +263,35 @@ type Snapshot = { readonly id: number; readonly timestamp: number };
 
 function Snapshots(): JSX.Element {
   const load = (): Promise<Items<Snapshot>> => get('/testing/snapshots');
-  const { answer, problem, reload } = usePolling('snapshots', load, EVERY_MS);
-  const [run, refusal] = useAction(reload);
+  const loaded = usePolling('snapshots', load, EVERY_MS);
+  const { answer } = loaded;
+  const { act, isBusy, status } = useActions(loaded);
   return (
     <>
       <div class="tools">
         <button
           type="button"
           class="main"
-          onClick={() => run(callApi('POST', '/testing/snapshots'))}
+          disabled={isBusy}
+          onClick={() => act(['POST', 'snapshots'], 'Took a snapshot')}
         >
           Take snapshot
         </button>
-        <button type="button" onClick={() => run(callApi('POST', '/testing/power-cut'))}>
-          Simulate power loss
-        </button>
+        {!IS_TEST_CLUSTER && (
+          <DialogButton name="Simulate power loss">
+            <PowerLossDialog />
+          </DialogButton>
+        )}
       </div>
-      <LoadStatus answer={answer} problem={refusal ?? problem} />
+      {status}
       <Table
         label="Snapshots"
         columns={{ Snapshot: 'number', Time: 'text', Actions: 'text' }}
-        empty="No snapshots yet. Snapshots require a broker started with --memory."
+        empty={
+          answer === null
+            ? undefined
+            : 'No snapshots yet. Snapshots require a broker started with --memory.'
+        }
       >
         {(answer?.items ?? []).map(({ id, timestamp }) => (
           <tr key={id}>
@@ -244,13 +301,15 @@ function Snapshots(): JSX.Element {
               <span class="tools">
                 <button
                   type="button"
-                  onClick={() => run(callApi('POST', `/testing/snapshots/${id}`))}
+                  disabled={isBusy}
+                  onClick={() => act(['POST', `snapshots/${id}`], `Restored snapshot ${id}`)}
                 >
                   Restore
                 </button>
                 <button
                   type="button"
-                  onClick={() => run(callApi('DELETE', `/testing/snapshots/${id}`))}
+                  disabled={isBusy}
+                  onClick={() => act(['DELETE', `snapshots/${id}`], `Deleted snapshot ${id}`)}
                 >
                   Delete
                 </button>
@@ -260,6 +319,26 @@ function Snapshots(): JSX.Element {
         ))}
       </Table>
     </>
+  );
+}
+
+function PowerLossDialog(): JSX.Element {
+  const cut = async (): Promise<string> => {
+    await callApi('POST', '/testing/power-cut');
+    return 'Simulated a power loss, and restarted the broker';
+  };
+  return (
+    <Dialog
+      title="Simulate a power loss of the broker?"
+      action="Cut the broker's power"
+      isDangerous
+      work={cut}
+    >
+      <p>
+        The broker loses every record that it has not flushed, and restarts. Its clients must
+        reconnect.
+      </p>
+    </Dialog>
   );
 }
 
@@ -281,23 +360,28 @@ function Requests(): JSX.Element {
     const { items } = await get<Items<SentRequest>>('/testing/requests');
     return items.toReversed();
   };
-  const { answer, problem, reload } = usePolling('requests', load, EVERY_MS);
-  const [run, refusal] = useAction(reload);
+  const loaded = usePolling('requests', load, EVERY_MS);
+  const { answer } = loaded;
+  const { act, isBusy, status } = useActions(loaded);
   const wanted = search.trim().toLowerCase();
   const found = (answer ?? []).filter((it) => JSON.stringify(it).toLowerCase().includes(wanted));
   return (
     <>
       <div class="tools">
         <Field label="Search" type="search" value={search} onChange={setSearch} />
-        <button type="button" onClick={() => run(callApi('DELETE', '/testing/requests'))}>
+        <button
+          type="button"
+          disabled={isBusy}
+          onClick={() => act(['DELETE', 'requests'], 'Cleared the list')}
+        >
           Clear
         </button>
       </div>
-      <LoadStatus answer={answer} problem={refusal ?? problem} />
+      {status}
       <Table
         label="Requests"
         columns={{ Time: 'text', Request: 'text', Client: 'text', Topics: 'text', Groups: 'text' }}
-        empty="No requests."
+        empty={answer === null ? undefined : 'No requests.'}
       >
         {found.slice(0, REQUESTS_MAX).map((it, i) => (
           <tr key={found.length - i}>

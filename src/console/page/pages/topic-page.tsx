@@ -3,13 +3,15 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { TopicPartitionView, TopicView } from '../../api-types.ts';
 import { callApi, get, pathOf } from '../api-client.ts';
+import { Dialog, DialogButton } from '../changes/dialog.tsx';
+import { topicTarget } from '../changes/target.ts';
+import type { Outcome } from '../changes/use-change.ts';
 import { Field, LoadStatus, PageHeader, Table, Tabs } from '../components.tsx';
 import { ConfigTable } from '../config-table.tsx';
-import { DialogButton } from '../dialog.tsx';
 import { formatCount, formatNumber } from '../format.ts';
 import { linkTo } from '../location.ts';
 import { RecordsView } from '../records/records-view.tsx';
-import { usePolling } from '../use-polling.ts';
+import { type LoadState, useLoaded, usePolling } from '../use-polling.ts';
 import { Groups } from './groups-page.tsx';
 
 const EVERY_MS = 3000;
@@ -24,7 +26,9 @@ type Props = { readonly name: string; readonly tab: string };
 
 export function TopicPage({ name, tab }: Props): JSX.Element {
   const path = pathOf('topic', name);
-  const { answer, problem, reload } = usePolling(path, () => get<TopicView>(path), EVERY_MS);
+  const state = usePolling(path, () => get<TopicView>(path), EVERY_MS);
+  const { problem } = state;
+  const answer = state.isMissing ? null : state.answer;
   return (
     <>
       <PageHeader
@@ -32,7 +36,19 @@ export function TopicPage({ name, tab }: Props): JSX.Element {
         up={{ name: 'Topics', link: linkTo('topics') }}
         facts={answer === null ? '' : factsOf(answer)}
       >
-        {answer !== null && <Changes topic={answer} path={path} whenDone={reload} />}
+        {answer !== null && (
+          <>
+            <DialogButton name="Add partitions">
+              <AddPartitionsDialog topic={answer} />
+            </DialogButton>
+            <DialogButton name="Empty">
+              <EmptyDialog topic={answer} />
+            </DialogButton>
+            <DialogButton name="Delete">
+              <DeleteTopicDialog topic={answer} />
+            </DialogButton>
+          </>
+        )}
       </PageHeader>
       <Tabs
         label={`Sections of ${name}`}
@@ -49,7 +65,7 @@ export function TopicPage({ name, tab }: Props): JSX.Element {
         (answer.configs === null ? (
           <p class="empty">The configs require the DescribeConfigs permission on this topic.</p>
         ) : (
-          <ConfigTable path={path} configs={answer.configs} whenDone={reload} />
+          <ConfigTable owner={answer} />
         ))}
     </>
   );
@@ -100,54 +116,82 @@ function PartitionTable({ partitions }: PartitionProps): JSX.Element {
   );
 }
 
-type ChangeProps = {
-  readonly topic: TopicView;
-  readonly path: string;
-  readonly whenDone: () => void;
-};
+type DialogProps = { readonly topic: TopicView };
 
-function Changes({ topic, path, whenDone }: ChangeProps): JSX.Element {
+/** Describes the topic again, because the page's count can be seconds old. */
+function useCounted({ name }: TopicView): LoadState<TopicView> {
+  return useLoaded(name, () => get<TopicView>(pathOf('topic', name)));
+}
+
+function AddPartitionsDialog({ topic }: DialogProps): JSX.Element {
   const { name, partitions } = topic;
   const [wanted, setWanted] = useState('');
-  const records = recordsOf(topic);
-  const leave = (): void => {
-    location.hash = linkTo('topics');
+  const add = async (): Promise<Outcome> => {
+    await callApi('PATCH', pathOf('topic', name), { partitions: Number(wanted) });
+    return `${name} now has ${wanted} partitions`;
   };
   return (
-    <>
-      <DialogButton
-        name="Add partitions"
-        title={`Add partitions to ${name}`}
-        action="Add"
-        work={() => callApi('PATCH', path, { partitions: Number(wanted) })}
-        whenDone={whenDone}
-      >
-        <p>
-          The current partition count is {partitions.length}. It cannot be reduced later, and
-          increasing it changes the partition of existing keys.
-        </p>
-        <Field label="Partitions" type="number" value={wanted} onChange={setWanted} isRequired />
-      </DialogButton>
-      <DialogButton
-        name="Empty"
-        title={`Empty ${name}?`}
-        action={`Delete ${records}`}
-        isDangerous
-        work={() => callApi('DELETE', pathOf('topic/records', name))}
-        whenDone={whenDone}
-      >
-        <p>All records are deleted. The topic and its configs are kept.</p>
-      </DialogButton>
-      <DialogButton
-        name="Delete"
-        title={`Delete ${name}?`}
-        action="Delete the topic"
-        isDangerous
-        work={() => callApi('DELETE', path)}
-        whenDone={leave}
-      >
-        <p>This permanently deletes the topic with {records}.</p>
-      </DialogButton>
-    </>
+    <Dialog
+      title={`Add partitions to ${name}`}
+      action={`Add partitions to ${name}`}
+      target={topicTarget(topic, (it) => it.partitions.length)}
+      work={add}
+    >
+      <p>
+        The current partition count is {partitions.length}. It cannot be reduced later, and
+        increasing it changes the partition of existing keys.
+      </p>
+      <Field label="Partitions" type="number" value={wanted} onChange={setWanted} isRequired />
+    </Dialog>
+  );
+}
+
+function EmptyDialog({ topic }: DialogProps): JSX.Element {
+  const { name } = topic;
+  const { answer, problem } = useCounted(topic);
+  const unavailable = answer?.partitions.find(({ nextOffset }) => nextOffset === null);
+  const isCounted = answer !== null && unavailable === undefined;
+  const what = `${isCounted ? recordsOf(answer) : 'the records'} of ${name}`;
+  const empty = async (): Promise<Outcome> => {
+    const until = answer!.partitions.map((it) => `${it.partition}:${it.nextOffset}`).join();
+    await callApi('DELETE', pathOf('topic/records', name), { until });
+    return `Deleted ${what}`;
+  };
+  return (
+    <Dialog
+      title={`Empty ${name}?`}
+      action={`Delete ${what}`}
+      isDangerous
+      isDisabled={!isCounted}
+      target={topicTarget(topic)}
+      work={empty}
+    >
+      <p>The topic and its configs are kept, and so are records that arrive from now on.</p>
+      <LoadStatus
+        answer={answer}
+        problem={unavailable ? `partition ${unavailable.partition} is unavailable` : problem}
+      />
+    </Dialog>
+  );
+}
+
+function DeleteTopicDialog({ topic }: DialogProps): JSX.Element {
+  const { name } = topic;
+  const { answer } = useCounted(topic);
+  const count = answer?.records == null ? '' : ` It has ${recordsOf(answer)}.`;
+  const remove = async (): Promise<Outcome> => {
+    await callApi('DELETE', pathOf('topic', name));
+    return { text: `Deleted the topic ${name}`, link: linkTo('topics') };
+  };
+  return (
+    <Dialog
+      title={`Delete ${name}?`}
+      action={`Delete the topic ${name}`}
+      isDangerous
+      target={topicTarget(topic)}
+      work={remove}
+    >
+      <p>This permanently deletes the topic with all its records.{count}</p>
+    </Dialog>
   );
 }

@@ -1,11 +1,11 @@
 /** The list of topics, with their sizes and produce rates. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { NewTopic, TopicList, TopicSummary } from '../../api-types.ts';
+import type { CreatedTopic, NewTopic, TopicList, TopicSummary } from '../../api-types.ts';
 import { callApi, get } from '../api-client.ts';
+import { Dialog, DialogButton } from '../changes/dialog.tsx';
 import { Checkbox, Field, Name, PageHeader, type Pair, PairFields, State } from '../components.tsx';
-import { DialogButton } from '../dialog.tsx';
-import { formatNumber, formatSize } from '../format.ts';
+import { formatCount, formatNumber, formatSize } from '../format.ts';
 import { type Column, ListView, useList } from '../lists/list.tsx';
 import { linkTo } from '../location.ts';
 import { type Rates, useRates } from '../rates.ts';
@@ -36,19 +36,23 @@ const COLUMNS: readonly Column<Row>[] = [
 
 export function TopicsPage(): JSX.Element {
   const rates = useRates();
+  const [hiddenCount, setHiddenCount] = useState(0);
   const list = useList({
     columns: COLUMNS,
     everyMs: EVERY_MS,
     load: async (query, params) => {
       const internal = String(params.get('internal') === 'true');
-      const { topics, count } = await get<TopicList>('/console/api/topics', { ...query, internal });
-      return { rows: topics.map((it) => rowOf(it, rates)), count };
+      const found = await get<TopicList>('/console/api/topics', { ...query, internal });
+      setHiddenCount(found.hiddenCount);
+      return { rows: found.topics.map((it) => rowOf(it, rates)), count: found.count };
     },
   });
   return (
     <>
       <PageHeader title="Topics">
-        <NewTopicButton whenDone={list.reload} />
+        <DialogButton name="New topic" isMain>
+          <NewTopicDialog />
+        </DialogButton>
       </PageHeader>
       <ListView
         list={list}
@@ -63,6 +67,12 @@ export function TopicsPage(): JSX.Element {
           onChange={(isOn) => list.params.push({ internal: isOn ? 'true' : '', page: '' })}
         />
       </ListView>
+      {hiddenCount > 0 && (
+        <p class="note">
+          Not listed: {formatCount(hiddenCount, 'topic')} with a name like those of Kafka, Connect
+          and the schema registry. Select <i>Internal topics</i> to list all.
+        </p>
+      )}
     </>
   );
 }
@@ -116,12 +126,12 @@ function FirstSteps(): JSX.Element {
   );
 }
 
-function NewTopicButton({ whenDone }: { readonly whenDone: () => void }): JSX.Element {
+function NewTopicDialog(): JSX.Element {
   const [name, setName] = useState('');
   const [partitions, setPartitions] = useState('');
   const [replicas, setReplicas] = useState('');
   const [configs, setConfigs] = useState<readonly Pair[]>([]);
-  const create = (): Promise<unknown> => {
+  const create = async (): Promise<string> => {
     const topic: NewTopic = {
       name: name.trim(),
       partitions: partitions === '' ? null : Number(partitions),
@@ -130,17 +140,12 @@ function NewTopicButton({ whenDone }: { readonly whenDone: () => void }): JSX.El
         configs.map((it) => [it.key.trim(), it.value]).filter(([key]) => key !== ''),
       ),
     };
-    return callApi('POST', '/console/api/topics', topic);
+    const { isInternal } = await callApi<CreatedTopic>('POST', '/console/api/topics', topic);
+    const hint = isInternal ? '. By its name, it is listed among the internal topics' : '';
+    return `Created the topic ${topic.name}${hint}`;
   };
   return (
-    <DialogButton
-      name="New topic"
-      isMain
-      title="New topic"
-      action="Create"
-      work={create}
-      whenDone={whenDone}
-    >
+    <Dialog title="New topic" action="Create" work={create}>
       <Field label="Name" value={name} onChange={setName} isRequired />
       <div class="pair">
         <Field
@@ -164,6 +169,6 @@ function NewTopicButton({ whenDone }: { readonly whenDone: () => void }): JSX.El
         pairs={configs}
         onChange={setConfigs}
       />
-    </DialogButton>
+    </Dialog>
   );
 }

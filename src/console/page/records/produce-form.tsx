@@ -5,10 +5,11 @@ import type {
   DisplayBytes,
   NewRecord,
   RecordView,
-  SchemaSample,
+  TopicView,
   WrittenRecord,
 } from '../../api-types.ts';
-import { callApi, get, pathOf } from '../api-client.ts';
+import { Dialog } from '../changes/dialog.tsx';
+import { useSendOnce } from '../changes/use-change.ts';
 import {
   Checkbox,
   ErrorMessage,
@@ -18,54 +19,49 @@ import {
   Select,
   TextArea,
 } from '../components.tsx';
-import { Dialog } from '../dialog.tsx';
 import { displayValue } from '../display-value.ts';
 import { indentedJson } from '../schemas/schema-text.ts';
-import { offerSchema, type SchemaOffer, type Target, useTarget } from './produce-target.ts';
+import {
+  type Destination,
+  offerSchema,
+  type SchemaOffer,
+  useDestination,
+} from './produce-target.ts';
+import { SchemaFields, useSchemaChoice } from './schema-choice.tsx';
 
 type Props = {
-  readonly topic: string;
-  readonly partitions: number;
-  readonly name?: string;
+  readonly source: TopicView;
   /** The record that the form is filled with initially. Its copy may go to any topic. */
   readonly record?: RecordView;
-  readonly whenDone?: () => void;
 };
-
-export function ProduceButton({ name = 'Produce a record', ...props }: Props): JSX.Element {
-  const [isOpen, setOpen] = useState(false);
-  const [outcome, setOutcome] = useState('');
-  return (
-    <>
-      <button type="button" onClick={() => setOpen(true)}>
-        {name}
-      </button>
-      {props.record !== undefined && outcome !== '' && <output class="tag">{outcome}</output>}
-      {isOpen && <ProduceDialog {...props} onSent={setOutcome} onClose={() => setOpen(false)} />}
-    </>
-  );
-}
 
 type Header = NewRecord['headers'][number];
 
-type DialogProps = Omit<Props, 'name'> & {
-  readonly onSent: (outcome: string) => void;
-  readonly onClose: () => void;
-};
+const NO_SCHEMA = { subject: null, isDefault: false };
 
-function ProduceDialog(props: DialogProps): JSX.Element {
-  const { record, whenDone = () => {}, onSent, onClose } = props;
+export function ProduceDialog(props: Props): JSX.Element {
+  const { source, record } = props;
   const [key, setKey] = useState(textOf(record?.key));
   const [hasKey, setHasKey] = useState(record !== undefined && record.key !== null);
   const [value, setValue] = useState(textOf(record?.value));
   const [isTombstone, setTombstone] = useState(record !== undefined && record.value === null);
   const [headers, setHeaders] = useState<readonly Header[]>(headersOf(record));
   const keepsKey = hasKey === (record?.key !== null) && key === textOf(record?.key);
-  const { target, topic, partition, setPartition, fields } = useDestination(props, keepsKey);
-  const partitions = target?.partitions ?? 0;
-  const keySchema = useSchema(offerSchema(target, props.topic, 'key', record?.key));
-  const valueSchema = useSchema(offerSchema(target, props.topic, 'value', record?.value));
-  const produce = async (): Promise<void> => {
+  const { destination, partition, setPartition, fields } = usePlace(props, keepsKey);
+  const { topic, view, subjects } = destination;
+  const partitions = view.answer?.partitions.length ?? 0;
+  /** The topic to which the user has chosen to write plain text, although its schemas are unknown. */
+  const [plainTopic, setPlainTopic] = useState<string | null>(null);
+  const isPlain = plainTopic === topic;
+  const offerFor = (part: 'key' | 'value'): SchemaOffer =>
+    isPlain || subjects.answer === null
+      ? NO_SCHEMA
+      : offerSchema(destination, source.name, part, record?.[part]);
+  const keySchema = useSchemaChoice(hasKey ? offerFor('key') : NO_SCHEMA, record?.key);
+  const valueSchema = useSchemaChoice(isTombstone ? NO_SCHEMA : offerFor('value'), record?.value);
+  const isReady = isPlain || (subjects.answer !== null && keySchema.isReady && valueSchema.isReady);
+  const sendOnce = useSendOnce();
+  const produce = async (): Promise<string> => {
     const made: NewRecord = {
       topic,
       partition: partition === '' ? null : Number(partition),
@@ -79,27 +75,28 @@ function ProduceDialog(props: DialogProps): JSX.Element {
         valueMessage: valueSchema.message,
       }),
     };
-    const written = await callApi<WrittenRecord>('POST', '/console/api/records', made);
-    onSent(`Sent to partition ${written.partition} of ${topic}, at offset ${written.offset}`);
+    const written = await sendOnce<WrittenRecord>('/console/api/records', made);
+    return `Sent to partition ${written.partition} of ${topic}, at offset ${written.offset}`;
   };
   return (
     <Dialog
       title={`Produce a record to ${topic}`}
-      action={target === null ? 'Loading …' : 'Produce'}
-      isDisabled={partitions === 0}
+      action="Produce"
+      isDisabled={partitions === 0 || !isReady}
       work={produce}
-      whenDone={whenDone}
-      onClose={onClose}
     >
       {record !== undefined && fields}
       <Checkbox label="Set a key" isOn={hasKey} onChange={setHasKey} />
       {hasKey && <Field label="Key" value={key} onChange={setKey} />}
-      {hasKey && <SchemaCheck {...keySchema} onSample={setKey} />}
+      {hasKey && <SchemaFields part="Key" {...keySchema} onSample={setKey} />}
       <Checkbox label="Tombstone (null value)" isOn={isTombstone} onChange={setTombstone} />
       {!isTombstone && <TextArea label="Value" rows={8} value={value} onChange={setValue} />}
-      {!isTombstone && (
-        <SchemaCheck {...valueSchema} onSample={(json) => setValue(indentedJson(json))} />
-      )}
+      <SchemaFields part="Value" {...valueSchema} onSample={(it) => setValue(indentedJson(it))} />
+      <UnknownSchemas
+        {...destination}
+        isPlain={isPlain}
+        onChange={(it) => setPlainTopic(it ? topic : null)}
+      />
       {partitions > 1 && (
         <Select
           label="Partition"
@@ -110,6 +107,27 @@ function ProduceDialog(props: DialogProps): JSX.Element {
       )}
       <PairFields noun="header" pairs={headers} onChange={setHeaders} />
     </Dialog>
+  );
+}
+
+type UnknownProps = Destination & {
+  readonly isPlain: boolean;
+  readonly onChange: (isPlain: boolean) => void;
+};
+
+function UnknownSchemas({ topic, subjects, isPlain, onChange }: UnknownProps): JSX.Element | null {
+  if (subjects.problem === null && !isPlain) return null;
+  return (
+    <>
+      <ErrorMessage
+        text={subjects.problem && `the schemas of ${topic} are unknown: ${subjects.problem}`}
+      />
+      <Checkbox
+        label="Store the text as it is, without a schema"
+        isOn={isPlain}
+        onChange={onChange}
+      />
+    </>
   );
 }
 
@@ -125,9 +143,8 @@ function headersOf(record: RecordView | undefined): Header[] {
   }));
 }
 
-type Destination = {
-  readonly target: Target | null;
-  readonly topic: string;
+type Place = {
+  readonly destination: Destination;
   /** The partition's number, or an empty string to let the producer choose. */
   readonly partition: string;
   readonly setPartition: (partition: string) => void;
@@ -136,19 +153,20 @@ type Destination = {
 };
 
 /** A dead letter goes back to its original topic by default, and to its original partition while it keeps its key. */
-function useDestination(source: DialogProps, keepsKey: boolean): Destination {
-  const origin = source.record?.origin;
-  const isDeadLetter = origin !== undefined && origin.topic !== source.topic;
+function usePlace({ source, record }: Props, keepsKey: boolean): Place {
+  const origin = record?.origin;
+  const isDeadLetter = origin !== undefined && origin.topic !== source.name;
   const [isReturned, setReturned] = useState(isDeadLetter);
-  const [typed, setTyped] = useState(source.topic);
+  const [typed, setTyped] = useState(source.name);
   const [chosen, setChosen] = useState<{ readonly topic: string; readonly partition: string }>();
   const topic = isReturned ? origin!.topic : typed.trim();
-  const target = useTarget(topic, source);
+  const destination = useDestination(topic, source);
+  const { answer, problem } = destination.view;
   const original = origin?.topic === topic && keepsKey ? origin.partition : null;
-  const preset = original !== null && original < (target?.partitions ?? 0) ? `${original}` : '';
+  const preset =
+    original !== null && original < (answer?.partitions.length ?? 0) ? `${original}` : '';
   return {
-    target,
-    topic,
+    destination,
     partition: chosen?.topic === topic ? chosen.partition : preset,
     setPartition: (partition) => setChosen({ topic, partition }),
     fields: (
@@ -161,55 +179,12 @@ function useDestination(source: DialogProps, keepsKey: boolean): Destination {
           />
         )}
         {!isReturned && <Field label="Target topic" value={typed} onChange={setTyped} isRequired />}
-        {topic !== source.topic && target?.problem != null && (
+        {problem !== null && (
           <p class="note" role="status">
-            {target.problem}
+            {problem}
           </p>
         )}
       </>
     ),
   };
-}
-
-type SchemaChoice = Omit<SchemaOffer, 'isDefault'> & {
-  readonly isUsed: boolean;
-  readonly onChange: (isUsed: boolean) => void;
-};
-
-/** Lets the user turn the offered schema on or off. That choice applies only to the subject for which it was made. */
-function useSchema({ subject, message, isDefault }: SchemaOffer): SchemaChoice {
-  const [chosen, setChosen] = useState<Pick<SchemaChoice, 'subject' | 'isUsed'>>();
-  const isUsed = subject !== null && (chosen?.subject === subject ? chosen.isUsed : isDefault);
-  return { subject, message, isUsed, onChange: (isOn) => setChosen({ subject, isUsed: isOn }) };
-}
-
-function SchemaCheck(
-  props: SchemaChoice & { readonly onSample: (json: string) => void },
-): JSX.Element | null {
-  const { subject, message, isUsed, onChange, onSample } = props;
-  const [problem, setProblem] = useState<string | null>(null);
-  if (subject === null) return null;
-  const insertSample = (): void => {
-    setProblem(null);
-    get<SchemaSample>(pathOf('schema/sample', subject)).then(
-      ({ json }) => onSample(json),
-      (error: Error) => setProblem(error.message),
-    );
-  };
-  return (
-    <div class="beside">
-      <Checkbox
-        label={`Serialize with the schema of ${subject}`}
-        isOn={isUsed}
-        onChange={onChange}
-      />
-      {/* A sample is of the schema's first message type. */}
-      {isUsed && message === undefined && (
-        <button type="button" class="link" onClick={insertSample}>
-          Insert a sample
-        </button>
-      )}
-      <ErrorMessage text={problem} />
-    </div>
-  );
 }

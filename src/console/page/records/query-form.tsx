@@ -42,10 +42,15 @@ export function requestOf(topic: string, form: RecordForm): RecordRequest {
   };
 }
 
+/** Returns false while the form asks for an offset or a time, and has none. */
+export function isComplete({ from, at }: RecordForm): boolean {
+  return at !== '' || (from !== 'offset' && from !== 'time');
+}
+
 /** Returns the start position of the first page. */
 export function startOf({ from, at }: RecordForm): Partial<RecordRequest> {
   if (from === '') return {};
-  if (from === 'offset') return { direction: 'newer', offset: at === '' ? 0 : at };
+  if (from === 'offset' && at !== '') return { direction: 'newer', offset: at };
   const timeMs = from === 'time' ? new Date(at).getTime() : Number.NaN;
   return { direction: 'newer', ...(!Number.isNaN(timeMs) && { time: Math.max(0, timeMs) }) };
 }
@@ -65,20 +70,20 @@ type QueryFormProps = Props & {
 export function QueryForm(props: QueryFormProps): JSX.Element {
   const { draft, partitions, onChange, onSend, children } = props;
   const onStart = (from: string): void => {
-    const isComplete = from === '' || from === 'oldest';
-    (isComplete ? onSend : onChange)({ ...draft, from, at: '' });
+    const changed = { ...draft, from, at: '' };
+    (isComplete(changed) ? onSend : onChange)(changed);
   };
   const onAt = (at: string): void => onChange({ ...draft, at });
   return (
     <ToolForm onSend={() => onSend(draft)}>
       <Select label="From" value={draft.from} choices={STARTS} onChange={onStart} />
       {draft.from === 'offset' && (
-        <Field label="Offset" type="number" value={draft.at} onChange={onAt} />
+        <Field label="Offset" type="number" value={draft.at} onChange={onAt} isRequired />
       )}
       {draft.from === 'time' && (
-        <Field label="Time" type="datetime-local" value={draft.at} onChange={onAt} />
+        <Field label="Time" type="datetime-local" value={draft.at} onChange={onAt} isRequired />
       )}
-      {partitions > 1 && (
+      {(partitions > 1 || draft.partition !== '') && (
         <Select
           label="Partition"
           value={draft.partition}

@@ -1,24 +1,21 @@
 /** The details of a record: its producer, key, headers and value. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { DisplayBytes, HeaderView, RecordView } from '../../api-types.ts';
+import type { DisplayBytes, HeaderView, RecordView, TopicView } from '../../api-types.ts';
+import { DialogButton } from '../changes/dialog.tsx';
 import { produceCommand } from '../command.ts';
 import { type DisplayValue, displayValue, isWritable } from '../display-value.ts';
 import { formatNumber, formatSize, formatTime } from '../format.ts';
 import { linkTo } from '../location.ts';
 import { hexLines, numberIn } from './hex.ts';
 import { JsonView, jsonOf } from './json-view.tsx';
-import { ProduceButton } from './produce-form.tsx';
-import { ResendButton } from './resend-button.tsx';
+import { ProduceDialog } from './produce-form.tsx';
+import { ResendDialog } from './resend-dialog.tsx';
 
-type Props = {
-  readonly topic: string;
-  readonly partitions: number;
-  readonly bootstrapServers: string;
-  readonly record: RecordView;
-};
+type Props = { readonly view: TopicView; readonly record: RecordView };
 
-export function RecordDetails({ topic, partitions, bootstrapServers, record }: Props): JSX.Element {
+export function RecordDetails({ view, record }: Props): JSX.Element {
+  const { name: topic, bootstrapServers } = view;
   const { key, value, headers, partition, offset } = record;
   const parts = [key, value, ...headers.map((it) => it.value)];
   const isWhole = !parts.some((it) => it?.isCut === true);
@@ -43,19 +40,18 @@ export function RecordDetails({ topic, partitions, bootstrapServers, record }: P
           />
         )}
         {isEditable && (
-          <ProduceButton
-            topic={topic}
-            partitions={partitions}
-            name="Edit and send again"
-            record={record}
-          />
+          <DialogButton name="Edit and send again">
+            <ProduceDialog source={view} record={record} />
+          </DialogButton>
         )}
         {record.transaction === undefined && (
-          <ResendButton
-            name="Resend this record"
-            request={{ topic, partition, offset, until: `${partition}:${offset + 1}` }}
-            scope="this record"
-          />
+          <DialogButton name="Resend this record">
+            <ResendDialog
+              source={view}
+              request={{ topic, partition, offset, until: `${partition}:${offset + 1}` }}
+              scope="this record"
+            />
+          </DialogButton>
         )}
       </p>
     </>
@@ -139,6 +135,7 @@ function noteOf(bytes: DisplayBytes): string {
   const { sizeBytes, isHex, isCut, text, decoded } = bytes;
   const notes = [formatSize(sizeBytes)];
   if (decoded !== undefined) notes.push(decoded.note);
+  if (decoded?.message !== undefined) notes.push(`message ${decoded.message}`);
   if (displayValue(bytes).isCut) notes.push('truncated: Export has all of it');
   const number = isHex && !isCut && decoded === undefined ? numberIn(text) : null;
   if (number !== null) notes.push(`as an integer: ${formatNumber(number)}`);

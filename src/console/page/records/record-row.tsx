@@ -3,7 +3,7 @@
  */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { DisplayBytes, RecordView } from '../../api-types.ts';
+import type { DisplayBytes, RecordView, TopicView } from '../../api-types.ts';
 import { displayValue } from '../display-value.ts';
 import { formatNumber, formatSize, formatTime } from '../format.ts';
 import { RecordDetails } from './record-details.tsx';
@@ -11,14 +11,12 @@ import { RecordDetails } from './record-details.tsx';
 const EXCERPT_CHARS = 200;
 
 type Props = {
-  readonly topic: string;
-  readonly partitions: number;
-  readonly bootstrapServers: string;
+  readonly view: TopicView;
   readonly record: RecordView;
   readonly isSought: boolean;
 };
 
-export function RecordRow({ record, isSought, ...topic }: Props): JSX.Element {
+export function RecordRow({ record, isSought, view }: Props): JSX.Element {
   const [isOpen, setOpen] = useState(false);
   const { partition, offset, timestampMs, key, value } = record;
   const [date, clock = ''] = formatTime(timestampMs).split(' ');
@@ -61,7 +59,7 @@ export function RecordRow({ record, isSought, ...topic }: Props): JSX.Element {
       {isOpen && (
         <tr class="details">
           <td colSpan={6}>
-            <RecordDetails {...topic} record={record} />
+            <RecordDetails view={view} record={record} />
           </td>
         </tr>
       )}

@@ -1,22 +1,25 @@
 /** The record browser of a topic, with paging, a start position, search and live following. The query is in the URL. */
 import type { ComponentChildren, JSX } from 'preact';
-import { useEffect, useMemo, useState } from 'preact/hooks';
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { RecordRequest, RecordView, TopicView } from '../../api-types.ts';
+import { DialogButton, openDialog } from '../changes/dialog.tsx';
 import { Checkbox, ErrorMessage, Table } from '../components.tsx';
 import { formatNumber } from '../format.ts';
 import { useParams } from '../location.ts';
-import { ExportButton, scopeOf } from './export-button.tsx';
-import { ProduceButton } from './produce-form.tsx';
+import { useRefresh } from '../use-polling.ts';
+import { ExportDialog, scopeOf } from './export-dialog.tsx';
+import { ProduceDialog } from './produce-form.tsx';
 import {
   DecoderChoices,
   formOf,
+  isComplete,
   QueryForm,
   type RecordForm,
   requestOf,
   startOf,
 } from './query-form.tsx';
 import { RecordRow } from './record-row.tsx';
-import { ResendButton } from './resend-button.tsx';
+import { ResendDialog } from './resend-dialog.tsx';
 import { type SearchResults, searchStatus } from './search.ts';
 import { soughtOffset } from './sought-offset.ts';
 import { type Search, useFollowed, useSearch } from './use-records.ts';
@@ -24,73 +27,179 @@ import { type Search, useFollowed, useSearch } from './use-records.ts';
 /** The page that the user has turned to, and the URL query that it belongs to. `cursor` is null for the first page. */
 type SelectedPage = { readonly query: string; readonly cursor: Partial<RecordRequest> | null };
 
-export function RecordsView({ view }: { readonly view: TopicView }): JSX.Element {
-  const { name: topic, bootstrapServers } = view;
-  const partitions = view.partitions.length;
+/** Changes when records may have been replaced: by a new topic of the same name, an election or a restored snapshot. */
+function logKeyOf({ topicId, partitions }: TopicView): string {
+  return `${topicId} ${partitions.map((it) => `${it.leader}:${it.leaderEpoch}`)}`;
+}
+
+type Query = {
+  /** The query in the URL, and the one in the fields, which the user may not have sent yet. */
+  readonly form: RecordForm;
+  readonly draft: RecordForm;
+  readonly cursor: SelectedPage['cursor'];
+  /** The request for the current page. It is a new object whenever the page must be loaded again. */
+  readonly paged: RecordRequest;
+  setDraft(draft: RecordForm): void;
+  turnTo(cursor: SelectedPage['cursor']): void;
+  /** Returns false if the query is incomplete. */
+  send(changed: RecordForm): boolean;
+  /** Sends the draft, and opens a dialog for its records, so that the fields, the table and the dialog agree. */
+  select(dialogOf: (selected: RecordRequest) => JSX.Element): void;
+};
+
+function useQuery(topic: string, reportValidity: () => boolean): Query {
   const params = useParams();
   const form = formOf(params);
   const [draft, setDraft] = useState(form);
   useEffect(() => setDraft(form), [params.text]);
   const [turn, setTurn] = useState<SelectedPage>({ query: params.text, cursor: null });
   const cursor = turn.query === params.text ? turn.cursor : null;
-  const turnTo = (next: SelectedPage['cursor']): void =>
-    setTurn({ query: params.text, cursor: next });
-  const [isFollowing, setFollowing] = useState(false);
-  const request = requestOf(topic, form);
-  const paged = useMemo(() => ({ ...request, ...(cursor ?? startOf(form)) }), [params.text, turn]);
-  const search = useSearch(isFollowing ? null : paged);
-  const followed = useFollowed(isFollowing ? request : null);
-  const send = (changed: RecordForm): void => {
+  const turnTo: Query['turnTo'] = (next) => setTurn({ query: params.text, cursor: next });
+  const paged = useMemo(
+    () => ({ ...requestOf(topic, form), ...(cursor ?? startOf(form)) }),
+    [params.text, turn],
+  );
+  const send: Query['send'] = (changed) => {
     setDraft(changed);
+    if (!isComplete(changed)) return reportValidity();
     params.push(changed);
     turnTo(null);
+    return true;
   };
+  const select: Query['select'] = (dialogOf) => {
+    const isSent = JSON.stringify(draft) === JSON.stringify(form) && isComplete(draft);
+    if (isSent || send(draft))
+      openDialog(dialogOf({ ...requestOf(topic, draft), ...startOf(draft) }));
+  };
+  return { form, draft, cursor, paged, setDraft, turnTo, send, select };
+}
+
+export function RecordsView({ view }: { readonly view: TopicView }): JSX.Element {
+  const bar = useRef<HTMLDivElement>(null);
+  const { form, draft, cursor, paged, setDraft, turnTo, send, select } = useQuery(view.name, () =>
+    bar.current!.querySelector('form')!.reportValidity(),
+  );
+  const [isFollowing, setFollowing] = useState(false);
+  const search = useSearch(isFollowing ? null : paged);
+  const logKey = logKeyOf(view);
+  const followed = useFollowed(isFollowing ? requestOf(view.name, form) : null, logKey);
+  useRefresh(() => turnTo(cursor));
+  useEffect(() => {
+    // A long search, which the user may have cancelled, does not start again by itself.
+    if (!search.isRunning && search.found?.state !== 'running') turnTo(cursor);
+  }, [logKey]);
   const isSearch = form.contains + form.where.trim() !== '';
-  const isAscending = !isFollowing && form.from !== '';
-  const { found } = search;
-  const records = isFollowing ? followed.records : found && inOrder(found, isAscending);
-  const sought = found === null ? {} : soughtOffset(found, view.partitions);
-  const selected = { ...request, ...startOf(form) };
-  const table = { topic, partitions, bootstrapServers, records: records ?? [] };
   return (
     <>
-      <div class="bar query">
-        <QueryForm draft={draft} partitions={partitions} onChange={setDraft} onSend={send}>
+      <div class="bar query" ref={bar}>
+        <QueryForm
+          draft={draft}
+          partitions={view.partitions.length}
+          onChange={setDraft}
+          onSend={send}
+        >
           <Checkbox label="Follow" isOn={isFollowing} onChange={setFollowing} />
         </QueryForm>
-        <div class="buttons">
-          <ExportButton request={selected} />
-          <ResendButton name="Resend" request={selected} scope={scopeOf(selected)} />
-          <ProduceButton topic={topic} partitions={partitions} whenDone={() => turnTo(cursor)} />
-        </div>
+        <Buttons view={view} select={select} />
       </div>
       <ErrorMessage text={(isFollowing ? followed : search).problem} />
       <div class="results">
         {isFollowing ? (
-          <p role="status">Following new records · {formatNumber(records?.length ?? 0)} shown</p>
+          <p role="status">
+            Following new records · {formatNumber(remaining(followed.records, view).length)} shown
+          </p>
         ) : (
           <SearchStatus search={search} isSearch={isSearch} />
         )}
         <DecoderChoices draft={draft} onSend={send} />
       </div>
-      {isFollowing && records !== null && <RecordTable {...table} empty="Waiting for records." />}
-      {!isFollowing && found !== null && (
+      {isFollowing && followed.records !== null && (
         <>
-          {sought.note && (
-            <p class="sought" role="note">
-              {sought.note}
-            </p>
-          )}
+          <OfflineNote partitions={form.partition === '' ? offlineOf(view) : []} />
           <RecordTable
-            {...table}
-            sought={sought.record}
-            empty={emptyText(search, isSearch, cursor !== null)}
+            view={view}
+            records={remaining(followed.records, view)}
+            empty="Waiting for records."
           />
-          {found.state !== 'running' && (
-            <Pager found={found} isAscending={isAscending} onTurn={turnTo} />
-          )}
         </>
       )}
+      {!isFollowing && search.found !== null && (
+        <Page
+          view={view}
+          found={search.found}
+          isAscending={form.from !== ''}
+          empty={emptyText(search, isSearch, cursor !== null)}
+          onTurn={turnTo}
+        />
+      )}
+    </>
+  );
+}
+
+type ButtonsProps = Pick<Query, 'select'> & { readonly view: TopicView };
+
+function Buttons({ view, select }: ButtonsProps): JSX.Element {
+  const resend = (request: RecordRequest): JSX.Element => (
+    <ResendDialog source={view} request={request} scope={scopeOf(request)} />
+  );
+  return (
+    <div class="buttons">
+      <button type="button" onClick={() => select((it) => <ExportDialog request={it} />)}>
+        Export
+      </button>
+      <button type="button" onClick={() => select(resend)}>
+        Resend
+      </button>
+      <DialogButton name="Produce a record">
+        <ProduceDialog source={view} />
+      </DialogButton>
+    </div>
+  );
+}
+
+/** Returns the followed records that have not been deleted since they arrived. */
+function remaining(records: readonly RecordView[] | null, view: TopicView): RecordView[] {
+  const starts = new Map(view.partitions.map((it) => [it.partition, it.firstOffset]));
+  return (records ?? []).filter(({ partition, offset }) => offset >= (starts.get(partition) ?? 0));
+}
+
+function offlineOf({ partitions }: TopicView): number[] {
+  return partitions.filter(({ leader }) => leader < 0).map(({ partition }) => partition);
+}
+
+function OfflineNote({
+  partitions,
+}: {
+  readonly partitions: readonly number[];
+}): JSX.Element | null {
+  if (partitions.length === 0) return null;
+  return (
+    <p class="sought" role="note">
+      The records of offline partitions are missing: {partitions.join(', ')}.
+    </p>
+  );
+}
+
+type PageProps = PagerProps & Pick<TableProps, 'view' | 'empty'>;
+
+function Page({ view, empty, ...pager }: PageProps): JSX.Element {
+  const { found, isAscending } = pager;
+  const sought = soughtOffset(found, view.partitions);
+  return (
+    <>
+      <OfflineNote partitions={found.offline ?? []} />
+      {sought.note && (
+        <p class="sought" role="note">
+          {sought.note}
+        </p>
+      )}
+      <RecordTable
+        view={view}
+        records={inOrder(found, isAscending)}
+        sought={sought.record}
+        empty={empty}
+      />
+      {found.state !== 'running' && <Pager {...pager} />}
     </>
   );
 }
@@ -158,16 +267,14 @@ function Pager({ found, isAscending, onTurn }: PagerProps): JSX.Element {
 }
 
 type TableProps = {
-  readonly topic: string;
-  readonly partitions: number;
-  readonly bootstrapServers: string;
+  readonly view: TopicView;
   /** The record to highlight. */
   readonly sought?: RecordView | undefined;
   readonly records: readonly RecordView[];
   readonly empty: ComponentChildren;
 };
 
-function RecordTable({ records, sought, empty, ...topic }: TableProps): JSX.Element {
+function RecordTable({ records, sought, empty, view }: TableProps): JSX.Element {
   return (
     <Table
       label="Records"
@@ -187,7 +294,7 @@ function RecordTable({ records, sought, empty, ...topic }: TableProps): JSX.Elem
           key={`${it.partition}:${it.offset}`}
           record={it}
           isSought={it === sought}
-          {...topic}
+          view={view}
         />
       ))}
     </Table>

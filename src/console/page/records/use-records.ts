@@ -70,8 +70,8 @@ type Followed = {
 
 type Tail = Pick<RecordPage, 'records' | 'newer'>;
 
-/** Polls for new records that match `request`, unless it is null. */
-export function useFollowed(request: RecordRequest | null): Followed {
+/** Polls for new records that match `request`, unless it is null. It starts afresh whenever `logKey` changes. */
+export function useFollowed(request: RecordRequest | null, logKey: string): Followed {
   const [followed, setFollowed] = useState<Followed>({ records: null, problem: null });
   useEffect(() => {
     if (request === null) return;
@@ -94,7 +94,7 @@ export function useFollowed(request: RecordRequest | null): Followed {
       polling.abort();
       clearTimeout(timer);
     };
-  }, [JSON.stringify(request)]);
+  }, [JSON.stringify(request), logKey]);
   return followed;
 }
 

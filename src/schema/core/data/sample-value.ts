@@ -1,6 +1,6 @@
 /**
  * Builds a value that shows the shape of a schema, as JSON text in the form that people write. An Avro or Protobuf
- * sample is always valid. A JSON Schema sample may violate keywords such as `pattern`.
+ * sample is always valid. A JSON Schema sample may violate keywords such as `not`.
  */
 import {
   isJsonObject,
@@ -51,21 +51,47 @@ class Walk {
   }
 }
 
+export type SampleOptions = {
+  /** The Protobuf message type. Null selects the first one. */
+  readonly messageName: string | null;
+  /** Returns a text that matches a JSON Schema's `pattern`, or null if it finds none. */
+  textMatching(pattern: string): string | null;
+};
+
+type JsonContext = Pick<SampleOptions, 'textMatching'> & {
+  readonly references: readonly NamedSchema[];
+};
+
 /** @throws InvalidSchemaError */
 export function sampleValue(
   type: SchemaType,
   text: string,
   references: readonly NamedSchema[],
+  { messageName, textMatching }: SampleOptions,
 ): string {
   if (type === 'AVRO')
     return printJson(avroSample(parseAvroSchema(text, references, true).avro, new Walk()));
   if (type === 'JSON') {
     const root = parseJson(text);
-    return printJson(jsonSample(root, root, references, new Walk()));
+    return printJson(jsonSample(root, root, { references, textMatching }, new Walk()));
   }
   const { source, linker } = compileProto(text, references, true);
   const file = linker.registry().getFile(source.descriptor.name)!;
-  return printJson(messageSample(new MessageIndexes(source, file).select(null).type, new Walk()));
+  const message = new MessageIndexes(source, file).select(messageName).type;
+  return printJson(messageSample(message, new Walk()));
+}
+
+/**
+ * Returns the full names of the message types of a Protobuf schema, each before those nested in it.
+ * @throws InvalidSchemaError
+ */
+export function messageNames(text: string, references: readonly NamedSchema[]): string[] {
+  const { source, linker } = compileProto(text, references, true);
+  const namesOf = (message: DescMessage): string[] => [
+    message.typeName,
+    ...message.nestedMessages.flatMap(namesOf),
+  ];
+  return linker.registry().getFile(source.descriptor.name)!.messages.flatMap(namesOf);
 }
 
 /** The samples of Avro's logical types, by underlying type and logical type. */
@@ -128,15 +154,10 @@ const FORMAT_SAMPLES: ReadonlyMap<Json | undefined, string> = new Map([
   ['uri', 'https://example.com'],
 ]);
 
-function jsonSample(
-  schema: Json | undefined,
-  root: Json,
-  references: readonly NamedSchema[],
-  outer: Walk,
-): Json {
+function jsonSample(schema: Json | undefined, root: Json, context: JsonContext, outer: Walk): Json {
   if (schema === undefined || !isJsonObject(schema) || !outer.admits(schema)) return null;
   const walk = outer.into(schema);
-  const sampleOf = (it: Json | undefined): Json => jsonSample(it, root, references, walk);
+  const sampleOf = (it: Json | undefined): Json => jsonSample(it, root, context, walk);
   const listOf = (name: string): readonly Json[] => [schema.get(name) ?? []].flat() as Json[];
   const given = [
     schema.get('const'),
@@ -147,7 +168,7 @@ function jsonSample(
   const [example] = given.filter((it) => it !== undefined);
   if (example !== undefined) return example;
   const ref = schema.get('$ref');
-  if (typeof ref === 'string') return referencedSample(ref, root, references, walk);
+  if (typeof ref === 'string') return referencedSample(ref, root, context, walk);
   const properties = schema.get('properties') ?? null;
   const [type] = listOf('type').filter((it) => it !== 'null');
   if (type === 'object' || isJsonObject(properties) || schema.has('allOf')) {
@@ -164,27 +185,26 @@ function jsonSample(
     return listOf('items')
       .map(sampleOf)
       .filter((it) => it !== null);
-  if (type === 'string') return FORMAT_SAMPLES.get(schema.get('format')) ?? TEXT;
+  if (type === 'string') {
+    const pattern = schema.get('pattern');
+    const matching = typeof pattern === 'string' ? context.textMatching(pattern) : null;
+    return FORMAT_SAMPLES.get(schema.get('format')) ?? matching ?? TEXT;
+  }
   if (type === 'integer' || type === 'number') return schema.get('minimum') ?? ZERO;
   if (type === 'boolean') return false;
   return [...listOf('oneOf'), ...listOf('anyOf')].map(sampleOf).find((it) => it !== null) ?? null;
 }
 
-function referencedSample(
-  ref: string,
-  root: Json,
-  references: readonly NamedSchema[],
-  walk: Walk,
-): Json {
+function referencedSample(ref: string, root: Json, context: JsonContext, walk: Walk): Json {
   const [name, pointer = ''] = ref.split('#');
-  const other = references.find((it) => it.name === name);
+  const other = context.references.find((it) => it.name === name);
   const document = other === undefined ? (name === '' ? root : null) : parseJson(other.text);
   let target: Json = document;
   for (const step of pointer.split('/').slice(1)) {
     const key = step.replaceAll('~1', '/').replaceAll('~0', '~');
     target = isJsonObject(target) ? (target.get(key) ?? null) : null;
   }
-  return jsonSample(target, document, references, walk);
+  return jsonSample(target, document, context, walk);
 }
 
 /** The samples of the well-known types that have a JSON form of their own. Null leaves the field out. */

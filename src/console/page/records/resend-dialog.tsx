@@ -1,67 +1,46 @@
 /** The dialog that sends one record, or all that match a query, unchanged to another topic. */
 import type { JSX } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
-import type { Resend, ResendResult } from '../../api-types.ts';
-import { callApi } from '../api-client.ts';
+import { useState } from 'preact/hooks';
+import type { Resend, ResendResult, TopicView } from '../../api-types.ts';
+import { ask } from '../api-client.ts';
+import { Dialog } from '../changes/dialog.tsx';
+import { topicTarget } from '../changes/target.ts';
+import { useSendOnce } from '../changes/use-change.ts';
 import { Checkbox, ErrorMessage, Field } from '../components.tsx';
-import { Dialog } from '../dialog.tsx';
 import { formatCount } from '../format.ts';
+import { useLoaded } from '../use-polling.ts';
 
 const PATH = '/console/api/records/resend';
 
 type Props = {
+  readonly source: TopicView;
   readonly request: Resend;
   /** Describes the selected records, as in `every record of the topic`. */
   readonly scope: string;
 };
 
-export function ResendButton({ name, ...props }: Props & { readonly name: string }): JSX.Element {
-  const [isOpen, setOpen] = useState(false);
-  const [outcome, setOutcome] = useState('');
-  return (
-    <>
-      <button type="button" onClick={() => setOpen(true)}>
-        {name}
-      </button>
-      {outcome !== '' && <output class="tag">{outcome}</output>}
-      {isOpen && <ResendDialog {...props} onSent={setOutcome} onClose={() => setOpen(false)} />}
-    </>
-  );
-}
-
-type DialogProps = Props & {
-  readonly onSent: (outcome: string) => void;
-  readonly onClose: () => void;
-};
-
-function ResendDialog({ request, scope, onSent, onClose }: DialogProps): JSX.Element {
-  const [preview, setPreview] = useState<ResendResult | null>(null);
-  const [problem, setProblem] = useState<string | null>(null);
+export function ResendDialog({ source, request, scope }: Props): JSX.Element {
+  const { answer: preview, problem } = useLoaded(PATH, () => ask<ResendResult>(PATH, request));
   const [prefersOriginal, setPrefersOriginal] = useState(true);
   const [topic, setTopic] = useState('');
-  useEffect(() => {
-    callApi<ResendResult>('POST', PATH, request).then(setPreview, (error: Error) =>
-      setProblem(error.message),
-    );
-  }, []);
+  const sendOnce = useSendOnce();
   const originals = preview?.originalTopics.join(', ') ?? '';
   const to = prefersOriginal && originals !== '' ? null : topic.trim();
-  const send = async (): Promise<void> => {
+  const records = preview === null ? 'the records' : formatCount(preview.count, 'record');
+  const what = to === '' ? records : `${records} to ${to ?? originals}`;
+  const send = async (): Promise<string> => {
     // The end offsets of the preview keep out the records that have arrived since.
-    const { count } = await callApi<ResendResult>('POST', PATH, {
-      ...request,
-      until: preview!.until,
-      to,
-    });
-    onSent(`Sent ${formatCount(count, 'record')} to ${to ?? originals}`);
+    const { until, count } = preview!;
+    await sendOnce(PATH, { ...request, until, count, to } satisfies Resend);
+    return `Sent ${what}`;
   };
   return (
     <Dialog
       title={`Resend from ${request.topic}`}
-      action={preview === null ? 'Send' : `Send ${formatCount(preview.count, 'record')}`}
+      action={`Send ${what}`}
       isDisabled={!preview?.count}
+      target={topicTarget(source)}
       work={send}
-      onClose={onClose}
     >
       <p>
         This sends a copy of {scope}, with the same key, value and headers, and a new timestamp.
@@ -69,6 +48,12 @@ function ResendDialog({ request, scope, onSent, onClose }: DialogProps): JSX.Ele
       {preview === null && problem === null && <p class="dim">Counting …</p>}
       {preview !== null && preview.abortedCount > 0 && (
         <p>It skips {formatCount(preview.abortedCount, 'aborted record')}.</p>
+      )}
+      {preview?.withoutOrigin !== undefined && (
+        <p>
+          The records cannot go back to their original topic, because the record at{' '}
+          {preview.withoutOrigin} has no header that names it.
+        </p>
       )}
       {originals !== '' && (
         <Checkbox

@@ -2,9 +2,9 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Download, RecordRequest } from '../../api-types.ts';
-import { callApi } from '../api-client.ts';
+import { ask } from '../api-client.ts';
+import { Dialog } from '../changes/dialog.tsx';
 import { type Choices, Select } from '../components.tsx';
-import { DialogButton } from '../dialog.tsx';
 import { formatTime } from '../format.ts';
 
 const FORMATS: Choices = [
@@ -18,21 +18,22 @@ const NOTES: Readonly<Record<string, string>> = {
   exact: 'The file keeps every byte. To import it, run odradek produce TOPIC --json-input.',
 };
 
-export function ExportButton({ request }: { readonly request: RecordRequest }): JSX.Element {
+export function ExportDialog({ request }: { readonly request: RecordRequest }): JSX.Element {
   const [format, setFormat] = useState('csv');
-  const download = async (): Promise<void> => {
+  const download = async (): Promise<null> => {
     const body = { ...request, format };
     const link = document.createElement('a');
-    link.href = (await callApi<Download>('POST', '/console/api/records/export', body)).url;
+    link.href = (await ask<Download>('/console/api/records/export', body)).url;
     link.download = '';
     link.click();
+    return null;
   };
   return (
-    <DialogButton name="Export" title={`Export ${request.topic}`} action="Download" work={download}>
+    <Dialog title={`Export ${request.topic}`} action="Download" work={download}>
       <p>The file contains {scopeOf(request)}, not only this page. Nothing is truncated.</p>
       <Select label="Format" value={format} choices={FORMATS} onChange={setFormat} />
       <p class="dim">{NOTES[format]}</p>
-    </DialogButton>
+    </Dialog>
   );
 }
 
@@ -43,10 +44,15 @@ export function scopeOf({
   offset,
   time: timeMs,
 }: RecordRequest): string {
+  const conditions = [
+    search && `contains “${search}”`,
+    filter?.trim() && `matches ${filter}`,
+  ].filter(Boolean);
   return [
-    search || filter ? 'every matching record' : 'every record',
+    'every record',
     partition === undefined ? 'of the topic' : `of partition ${partition}`,
     ...(offset === undefined ? [] : [`from offset ${offset}`]),
     ...(timeMs === undefined ? [] : [`since ${formatTime(timeMs)}`]),
+    ...(conditions.length === 0 ? [] : [`that ${conditions.join(' and ')}`]),
   ].join(' ');
 }
