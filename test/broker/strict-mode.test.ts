@@ -171,6 +171,12 @@ describe.each([true, false, null])('with odradek.strict=%s', (isStrict) => {
     expect(withFlushInterval('1000')).toBe(NONE);
   });
 
+  it('only strict mode has no group coordinator if the offsets topic would inherit an invalid value', () => {
+    expect(findCoordinator(started({ 'log.flush.interval.ms': '-1' }))).toBe(
+      isStrict ? ErrorCode.COORDINATOR_NOT_AVAILABLE : NONE,
+    );
+  });
+
   it('the broker refuses to disable an unknown feature', () => {
     const sim = started();
     const disable = (feature: string) =>

@@ -4,6 +4,7 @@
  * that broker knows its static properties.
  */
 
+import { isInternalTopic } from '../../../../base/internal-topics.ts';
 import {
   type ConfigSet,
   configDefinitions,
@@ -68,9 +69,11 @@ function topicError(
   }
   const nameError = topicNameError(name);
   if (nameError !== null) return apiError(ErrorCode.INVALID_TOPIC_EXCEPTION, nameError);
-  return toApiError(
-    validateTopicConfig(values, config, existing) ?? validateInheritedConfigs(values, config),
-  );
+  const refusal = validateTopicConfig(values, config, existing);
+  // An Apache Kafka that has been running has its internal topics, whatever a broker config has been set to since.
+  if (refusal !== null || (isInternalTopic(name) && config.differsIn('createdCoordinator')))
+    return toApiError(refusal);
+  return toApiError(validateInheritedConfigs(values, config));
 }
 
 function toApiError(refusal: ConfigRejection | null): ApiError | null {
