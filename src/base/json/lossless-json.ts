@@ -2,7 +2,7 @@
  * A JSON parser and printer that preserves member order and the digits of numbers, since the default of an Avro long
  * can exceed the precision of a JavaScript number. Like Avro, it allows comments.
  */
-import { withoutByteOrderMark } from '../text/decode-text.ts';
+import { withoutByteOrderMark } from './byte-order-mark.ts';
 
 export type Json = null | boolean | string | JsonNumber | Json[] | JsonObject;
 export type JsonObject = ReadonlyMap<string, Json>;

@@ -4,7 +4,6 @@
  */
 import { UserError } from '../user-error.ts';
 
-export const BYTE_ORDER_MARK = '\ufeff';
 const CHUNK_BYTES = 64 * 1024;
 
 /** Bytes that are not valid in their charset. A caller adds the source's name, and a remedy if it has a better one. */
@@ -118,9 +117,4 @@ export function decodeUtf8OrLatin1(bytes: Buffer): string {
  */
 export function storedText(bytes: Buffer | null): string {
   return bytes === null ? '' : decodeUtf8OrLatin1(bytes).replaceAll('\r\n', '\n');
-}
-
-/** Removes the mark from text that was decoded elsewhere, such as the JSON in a record. */
-export function withoutByteOrderMark(text: string): string {
-  return text.charCodeAt(0) === 0xfeff ? text.slice(1) : text;
 }

@@ -4,7 +4,7 @@
  */
 
 import { isUtf8 } from 'node:buffer';
-import { withoutByteOrderMark } from '../../base/text/decode-text.ts';
+import { withoutByteOrderMark } from '../../base/json/byte-order-mark.ts';
 import { unsupported } from '../process.ts';
 import { compileFilter, FilterError } from './jq-filter.ts';
 import {

@@ -2,7 +2,7 @@
  * Splits a stream into consecutive JSON objects, and yields each as soon as it is complete. The objects may be wrapped
  * in an array.
  */
-import { BYTE_ORDER_MARK } from '../../base/text/decode-text.ts';
+import { BYTE_ORDER_MARK } from '../../base/json/byte-order-mark.ts';
 import { badRequest } from '../rest-error.ts';
 
 const QUOTE = 0x22;

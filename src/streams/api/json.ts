@@ -1,5 +1,6 @@
 /** JSON codecs. */
 
+import { withoutByteOrderMark } from '../../base/json/byte-order-mark.ts';
 import {
   mayHaveLongInteger,
   parsePreferringNumbers,
@@ -9,7 +10,6 @@ import {
   stringifyKeepingTypes,
 } from '../../base/json/exact-json.ts';
 import { isObject } from '../../base/json/is-object.ts';
-import { withoutByteOrderMark } from '../../base/text/decode-text.ts';
 import { utf8Bytes, utf8Text } from '../core/byte-string.ts';
 import type { Codec, InternalCodec } from '../core/codec.ts';
 import { StreamsError, TopologyError } from '../core/errors.ts';

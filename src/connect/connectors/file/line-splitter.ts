@@ -1,5 +1,6 @@
 /** Splits a stream of bytes into lines, and tracks the byte position after each line. */
-import { lineDecoder, withoutByteOrderMark } from '../../../base/text/decode-text.ts';
+import { withoutByteOrderMark } from '../../../base/json/byte-order-mark.ts';
+import { lineDecoder } from '../../../base/text/decode-text.ts';
 import { DataError } from '../../data/errors.ts';
 
 export type Line = { readonly text: string; readonly endPosition: number };

@@ -1,9 +1,9 @@
 /** The data of a JSON Schema is JSON text. It is stored as written, with every digit of its numbers. */
 
+import { withoutByteOrderMark } from '../../../base/json/byte-order-mark.ts';
 import { parseWithBigInts, stringifyExactly } from '../../../base/json/exact-json.ts';
 import { compactJson } from '../../../base/json/json-members.ts';
 import { isJsonObject } from '../../../base/json/lossless-json.ts';
-import { withoutByteOrderMark } from '../../../base/text/decode-text.ts';
 import { compileJsonValidator, type JsonValidator } from '../json/validation/json-validator.ts';
 import { InvalidRecordError, type NamedSchema } from '../parsed-schema.ts';
 import { parseSchemaJson } from '../schema-json.ts';
