@@ -110,6 +110,18 @@ it('omits the secrets of a request that a fault rejects in part', async () => {
   expectHarmless(record);
 });
 
+it('omits the secrets in a restored snapshot', async () => {
+  const record = join(temporaryDirectory(), 'run');
+  {
+    await using kafka = await startTestBroker({ timeoutMs, topics: { own: COMPACTED }, record });
+    await send(kafka, 'own', RECORDS);
+    await kafka.restore(await kafka.snapshot());
+    await send(kafka, 'own', RECORDS);
+    expect(await kafka.records('own', { decode: String })).toMatchObject([...RECORDS, ...RECORDS]);
+  }
+  expectHarmless(record);
+});
+
 it('omits the secrets in the data from before the recording, which the broker compacts', async () => {
   const directory = temporaryDirectory();
   const dataDir = join(directory, 'data');
