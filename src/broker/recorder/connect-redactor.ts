@@ -28,7 +28,7 @@ const HEAD_BYTES = 16 * 1024;
 const FIRST_BATCH_BYTES_MAX = 8 * 1024 * 1024;
 const COMPRESSED =
   "a compressed batch has a connector's config, whose passwords cannot be replaced: " +
-  "remove compression.type from the Connect worker's settings, and set it to producer for its topics";
+  'record on new data, without compression.type for the Connect worker and its topics';
 
 export class ConnectRedactor {
   /** Whether the recording lacks bytes that the broker has. */

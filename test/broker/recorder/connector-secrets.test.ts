@@ -42,6 +42,7 @@ async function send(
     value: Buffer.from(value),
     partition,
     timestampMs: Date.now(),
+    headers: [],
   }));
   const producer = new Producer(client, { compressionType, lingerMs: 5 });
   await Promise.all(bytes.map((it) => producer.send(topic, it))).finally(() => client.close());
@@ -155,7 +156,7 @@ it.each([
     await using kafka = await startTestBroker({
       ...options,
       timeoutMs,
-      topics: name === 'produced' ? topics : {},
+      ...(name === 'produced' && { topics }),
     });
     if (name === 'produced') await send(kafka, 'own', RECORDS, codec);
     expect(await kafka.records('own', { decode: String })).toMatchObject(RECORDS);

@@ -106,12 +106,12 @@ it.each(CRASHES)(
   },
 );
 
-const UNPROVEN = [
+const UNPROVEN: [string, string, string | null, RegExp][] = [
   ['another has filled the heap', 'work', 'hoard', /out of memory \(/],
   ['another has filled the container', 'workOnBuffers', 'hoardBuffers', /out of memory: /],
-  // Windows reports a killed process like one that has exited.
-  ...(process.platform === 'win32' ? [] : [['the process is killed', 'kill', null, /SIGKILL/]]),
-] as const;
+];
+// Windows reports a killed process like one that has exited.
+if (process.platform !== 'win32') UNPROVEN.push(['the process is killed', 'kill', null, /SIGKILL/]);
 
 it.each(UNPROVEN)('does not blame the running connector if %s', async (_, fault, leak, cause) => {
   const { program, api, put } = await start(STANDALONE);

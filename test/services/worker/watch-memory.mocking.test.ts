@@ -19,7 +19,7 @@ it.each([
     });
     let megabytes = limit - 2;
     vi.spyOn(process.memoryUsage, 'rss').mockImplementation(() => ++megabytes * 2 ** 20);
-    const { cause } = await new Promise((resolve) => watchMemory(512, resolve));
+    const { cause } = await new Promise<{ cause: string }>((resolve) => watchMemory(512, resolve));
     expect(cause).toContain(`more than the ${limit} MB`);
     expect(megabytes).toBe(limit + 1);
   },
@@ -32,7 +32,7 @@ it('ends a service of constant size when the broker grows, and names the broker'
     return `RssAnon:\t${broker * 1024} kB\n`;
   });
   vi.spyOn(process.memoryUsage, 'rss').mockReturnValue(270 * 2 ** 20);
-  const { cause } = await new Promise((resolve) => watchMemory(512, resolve));
+  const { cause } = await new Promise<{ cause: string }>((resolve) => watchMemory(512, resolve));
   expect(cause).toMatch(/more than the 262 MB .* while the broker holds 250 MB/);
   expect(readFileSync).toHaveBeenLastCalledWith(`/proc/${process.ppid}/status`, 'latin1');
 });
