@@ -20,6 +20,7 @@ import {
   refuseOptionsAsValues,
 } from './start/broker-options.ts';
 import { addComposeOptions } from './start/compose-options.ts';
+import { noteStoredSchemas } from './start/stored-schemas.ts';
 
 const DOCKER_HOST = 'host.docker.internal';
 const DOCKER_PORT = '29092';
@@ -145,6 +146,7 @@ async function announcerOf(
   return (announcement) => {
     if (isOfProject) addBrokerEntry(announcement);
     printAnnouncement(announcement, options['json'] === true);
+    noteStoredSchemas(announcement, options);
   };
 }
 

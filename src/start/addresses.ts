@@ -62,6 +62,8 @@ export type Announcement = LaunchAddresses & {
   readonly startupLines?: readonly string[];
   /** The environment variables that have set something. They may have been meant for an application. */
   readonly variables?: readonly string[];
+  /** The environment variables without which the same options would start another broker. */
+  readonly neededVariables?: readonly string[];
   /** The ports that the configs or the Compose file name. A restart frees them. */
   readonly configuredPorts?: readonly number[];
   /** The configured ports on which a broker accepts clients at 127.0.0.1, whatever it advertises, without that of `--docker`. */

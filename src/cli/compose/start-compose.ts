@@ -34,7 +34,14 @@ import { stackLines, upCommand } from './stack-lines.ts';
 export async function startCompose(options: OptionValues, announce: Announcer): Promise<void> {
   const { logLevel, startupLogLevel = logLevel, kafkaVersion, strict = false, dryRun } = options;
   const choice = projectChoiceOf(options);
-  const project = readProject(choice);
+  const readVariables = new Set<string>();
+  const environment = new Proxy(choice.environment, {
+    get(all, name: string) {
+      readVariables.add(name);
+      return all[name];
+    },
+  });
+  const project = readProject({ ...choice, environment });
   const logger = new LazyPinoLogger({
     // `odradek logs` shows the output of the set-up scripts.
     level: dryRun ? 'silent' : options['detach'] ? logLevel : startupLogLevel,
@@ -84,6 +91,7 @@ export async function startCompose(options: OptionValues, announce: Announcer): 
       announce({
         ...addresses,
         configuredPorts: [...stack.ownerByPort.keys()],
+        neededVariables: [...readVariables],
         lines: stackLines(stack, choice, project),
       });
     logger.level = logLevel;

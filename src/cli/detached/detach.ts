@@ -8,6 +8,7 @@ import { printNote } from '../output.ts';
 import { printAnnouncement } from '../start/announce.ts';
 import { problemsIn } from '../start/log-lines.ts';
 import { startupError } from '../start/startup-error.ts';
+import { noteStoredSchemas } from '../start/stored-schemas.ts';
 import { parseUser } from '../user-argument.ts';
 
 /** Starts the broker in the background, and prints its addresses when it is ready. */
@@ -29,6 +30,7 @@ export async function startDetached(
   }
   const logged = existsSync(logPath(pid)) ? readFileSync(logPath(pid), 'utf8') : '';
   for (const line of problemsIn(logged, warnings)) printNote(line);
+  noteStoredSchemas(announcement, options);
   const hint = `odradek: process ${pid} logs to ${logPath(pid)}; shut it down with odradek stop`;
   printAnnouncement(
     { ...announcement, lines: [...announcement.lines, hint] },

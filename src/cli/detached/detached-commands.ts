@@ -26,7 +26,9 @@ export function addDetachedCommands(program: Command): void {
     });
   program
     .command('restart')
-    .description("Restart this project's detached broker, with the same options and ports.")
+    .description(
+      "Restart this project's detached broker, also after a crash, with the same options and ports.",
+    )
     .argument('[port]', 'restart the broker with this client port instead', PORT)
     .option('--fresh', "delete the broker's data in between, after asking")
     .option('-y, --yes', 'with --fresh: do not ask')

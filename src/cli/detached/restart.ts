@@ -5,8 +5,10 @@ import type { OptionValues } from 'commander';
 import { UserError } from '../../base/user-error.ts';
 import { PortClaims } from '../../platform/net/lasting-ports.ts';
 import { namedDataDirs } from '../../start/default-data-dir.ts';
-import type { DetachedStatus } from '../../start/detached/control-files.ts';
+import { type DetachedStatus, logPath } from '../../start/detached/control-files.ts';
+import { findCrashed, forgetLastStart, type LastStart } from '../../start/detached/last-start.ts';
 import { findStartupError } from '../../start/detached/spawn-detached.ts';
+import { removeCrashed } from '../../start/detached/stop-broker.ts';
 import {
   invocationOf,
   noBrokerError,
@@ -23,13 +25,18 @@ import { stopOne } from './stop.ts';
 
 type RestartOptions = OutputOptions & { readonly fresh?: boolean; readonly yes?: boolean };
 
+const SETTING_VARIABLE = /^(?:KAFKA|SCHEMA_REGISTRY|CONNECT)_/;
+
 /** Restarts the broker on `port`, or this project's, with the options, the variables and the directory of its startup. */
 export function restartDetached(port: number | undefined, options: RestartOptions): Promise<void> {
   if (options.yes === true && options.fresh !== true) throw new UserError('--yes requires --fresh');
-  return withSurvey(printNote, async ({ running }) => {
+  return withSurvey(printNote, async ({ running, silent }) => {
     const chosen = select(running, port);
-    if (chosen.length === 0) throw noBrokerError(running, port);
     for (const broker of chosen) await restartOne(broker, options);
+    if (chosen.length > 0) return;
+    const [crashed] = findCrashed([...running.map(({ status }) => status.pid), ...silent], port);
+    if (crashed === undefined) throw noBrokerError(running, port);
+    await restartCrashed(crashed, options);
   });
 }
 
@@ -37,11 +44,7 @@ async function restartOne(broker: Running, { fresh, yes, json }: RestartOptions)
   const { status } = broker;
   const invocation = await invocationOf(broker);
   const { settings, options, env } = invocation;
-  if (!existsSync(status.directory))
-    throw new UserError(
-      `cannot restart process ${status.pid}: its directory ${status.directory} has been removed`,
-    );
-  process.chdir(status.directory);
+  enterDirectoryOf(status);
   const dataDirs =
     fresh === true ? [...(status.dataDirs ?? []), status.metadataDir ?? []].flat() : [];
   const freedPorts = [...portsOf(status), ...(status.configuredPorts ?? [])];
@@ -70,6 +73,44 @@ async function restartOne(broker: Running, { fresh, yes, json }: RestartOptions)
         `Fix the cause, and run odradek start --detach with its options in ${status.directory}`,
     );
   }
+}
+
+async function restartCrashed(
+  { status, needs, invocation }: LastStart,
+  { fresh, json }: RestartOptions,
+): Promise<void> {
+  const crash = `process ${status.pid} has failed or was killed`;
+  const start = `odradek start --detach${fresh ? ' --fresh' : ''} with its options in ${status.directory}`;
+  if (fresh) throw new UserError(`${crash}, so --fresh needs a new start: run ${start}`);
+  if (invocation === undefined) {
+    throw new UserError(
+      `${crash}, and its start needed what Odradek does not store: ${needs.join(', ')}. Run ${start}`,
+    );
+  }
+  enterDirectoryOf(status);
+  const { settings, options } = invocation;
+  const lost = status.dataDirs === null ? ', and its data was in memory' : '';
+  printNote(`odradek: ${crash}${lost}: starting it again`);
+  // No variable had set anything, so those of this shell must not either.
+  const env = Object.entries(process.env).filter(([name]) => !SETTING_VARIABLE.test(name));
+  await startDetached(
+    settings,
+    { ...options, ...chosenPorts(options, status), json },
+    Object.fromEntries(env),
+  );
+  forgetLastStart(status.pid);
+  if (existsSync(logPath(status.pid))) {
+    const tail = removeCrashed(status.pid);
+    if (tail !== '') printNote(`odradek: the log of process ${status.pid} ended with:\n${tail}`);
+  }
+}
+
+function enterDirectoryOf({ pid, directory }: DetachedStatus): void {
+  if (!existsSync(directory))
+    throw new UserError(
+      `cannot restart process ${pid}: its directory ${directory} has been removed`,
+    );
+  process.chdir(directory);
 }
 
 /** Returns the options that keep the ports which were chosen for port 0, because applications have been given them. */

@@ -2,6 +2,7 @@
 
 import { UserError } from '../../base/user-error.ts';
 import { bootstrapServersOf } from '../../start/addresses.ts';
+import { findCrashed, forgetLastStart } from '../../start/detached/last-start.ts';
 import { removeCrashed, stopBroker } from '../../start/detached/stop-broker.ts';
 import { noBrokerError, type Running, select, withSurvey } from '../../start/detached/survey.ts';
 import { printLine, printNote } from '../output.ts';
@@ -13,6 +14,9 @@ import { printLine, printNote } from '../output.ts';
 export function stopDetached(port: number | undefined, isAll: boolean): Promise<void> {
   return withSurvey(printNote, async ({ running, crashed, silent }) => {
     if (port === undefined) for (const pid of crashed) forget(pid);
+    const livePids = [...running.map(({ status }) => status.pid), ...silent];
+    // The crashed brokers of other projects can still be restarted.
+    for (const { status } of findCrashed(livePids, port)) forgetLastStart(status.pid);
     const chosen = isAll ? running : select(running, port);
     for (const result of await Promise.allSettled(chosen.map((it) => stopOne(it, printLine)))) {
       if (result.status === 'rejected') throw result.reason;

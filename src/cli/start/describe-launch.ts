@@ -51,6 +51,7 @@ export function describeLaunch(launch: Launch): Announcement {
       )
       .map(({ port }) => port),
     variables: spec.logLevel === 'silent' ? [] : variables,
+    neededVariables: variables,
     dockerBootstrapServers: dockerServersOf(launch),
     metadataDir: isStoredNode ? nodes.config.metadataLogDir : undefined,
   };

@@ -15,8 +15,6 @@ export type DetachedStatus = Announcement & {
   /** The working directory of `odradek start --detach`. */
   readonly directory: string;
   readonly startedAt: string;
-  /** Whether the broker responds to `INVOCATION_REQUEST`. Those of earlier releases do not. */
-  readonly canRestart?: boolean;
 };
 
 /** What a restart repeats. It can contain passwords, so it is never stored. */

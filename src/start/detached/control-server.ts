@@ -14,6 +14,7 @@ import {
   STOP_REQUEST,
   socketPath,
 } from './control-files.ts';
+import { keepLastStart } from './last-start.ts';
 import { keepLog, keepOpenLog } from './log-files.ts';
 
 /**
@@ -38,12 +39,14 @@ export function detachedAnnouncer(
     if (!process.connected) return;
     const startedAt = new Date().toISOString();
     const directory = process.cwd();
-    serveControl({ ...announcement, directory, startedAt, canRestart: true }, invocation, () => {
+    const status = { ...announcement, directory, startedAt };
+    serveControl(status, invocation, () => {
       process.off('disconnect', abandon);
       const log = logPath(process.pid);
       renameSync(startupLog, log);
       keepLog(log, directory);
       keepOpenLog(log, directory);
+      keepLastStart(status, invocation);
       addBrokerEntry(announcement);
       // The log of a failed broker stays, and `odradek status` points to it.
       process.once('exit', (code) => code === 0 && removeOpenFile(log));

@@ -89,9 +89,7 @@ export function portsOf({ brokers }: DetachedStatus): number[] {
 }
 
 export async function invocationOf(broker: Running): Promise<Invocation> {
-  const { pid, canRestart } = broker.status;
-  if (canRestart !== true)
-    throw new UserError(`an earlier release started process ${pid}: stop it, and start it again`);
+  const { pid } = broker.status;
   broker.socket.write(INVOCATION_REQUEST);
   const response = await nextResponse<Invocation>(broker);
   if (typeof response === 'string') throw new UserError(`process ${pid} does not respond`);

@@ -1,7 +1,14 @@
 /** `odradek start --detach`, `status` and `stop`. Each test has its own temporary directory, and so its own brokers. */
 
 import { execFile } from 'node:child_process';
-import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
@@ -35,12 +42,12 @@ afterEach(async ({ task }) => {
 });
 
 /** Resolves when the command has exited and closed its output, which a detached broker must not hold open. */
-function odradek(words: string[], cwd = directory) {
+function odradek(words: string[], cwd = directory, variables = {}) {
   return new Promise<{ code: unknown; stdout: string; stderr: string }>((resolve) => {
     execFile(
       process.execPath,
       [ODRADEK, ...words],
-      { cwd, env: environment() },
+      { cwd, env: { ...environment(), ...variables } },
       (error, stdout, stderr) => resolve({ code: error?.code ?? 0, stdout, stderr }),
     );
   });
@@ -103,6 +110,68 @@ it('status points to the log of a killed broker, and stop prints it before remov
     stderr: expect.stringMatching(/its log ends with:\n.*num\.partitons/),
   });
   expect(controlFiles()).toEqual([]);
+});
+
+async function crash({ pid, bootstrapServers }: { bootstrapServers: string; pid: number }) {
+  process.kill(pid, 'SIGKILL');
+  await expect.poll(() => accepts(bootstrapServers), PATIENT).toBe(false);
+}
+
+it('restart starts a killed broker with its options and data, and a plain start names its registry', async () => {
+  const first = await detach(['--fresh', '--yes', '--schema-registry', '0']);
+  writeFileSync(join(directory, 'note.avsc'), '"string"');
+  await odradek(['schemas', 'register', 'notes-value', 'note.avsc']);
+  await crash(first);
+  expect((await odradek(['restart', '--fresh', '--yes'])).stderr).toContain('needs a new start');
+  const other = join(directory, 'other');
+  mkdirSync(join(other, '.git'), { recursive: true });
+  expect((await odradek(['restart'], other)).stderr).toContain('no detached broker is running');
+  await odradek(['stop'], other);
+  const restarted = await odradek(['restart', '--json'], directory, { KAFKA_NUM_PARTITIONS: 'x' });
+  expect(restarted.stderr).not.toContain('has schemas');
+  const { pid: _, brokers: __, ...addresses } = first as typeof first & { brokers: unknown };
+  expect(JSON.parse(restarted.stdout)).toMatchObject(addresses);
+  expect((await odradek(['schemas', 'list'])).stdout).toContain('notes-value');
+  await odradek(['stop']);
+  expect(controlFiles()).toEqual([]);
+  expect((await odradek(DETACH)).stderr).toContain('has schemas: start with --schema-registry');
+  await odradek(['stop']);
+});
+
+it('a start does not name the registry if that has stored no schema', async () => {
+  await detach(['--schema-registry', '0']);
+  await odradek(['stop']);
+  expect((await odradek(DETACH)).stderr).toBe('');
+  await odradek(['stop']);
+});
+
+it('restart refuses a killed broker that needed secrets, and none is stored', async () => {
+  const words = ['--user', 'ann:hush1', '-o', 'ssl.key.password=hush2', '--memory', '--json'];
+  writeFileSync(
+    join(directory, 'broker.properties'),
+    'config.providers=env\nconfig.providers.env.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider\n' +
+      // biome-ignore lint/suspicious/noTemplateCurlyInString: This is a config provider's syntax.
+      'broker.rack=${env:RACK}\n',
+  );
+  const variables = { KAFKA_NUM_PARTITIONS: '77377', RACK: 'hush3' };
+  const started = await odradek(
+    [...DETACH, ...words, '-c', 'broker.properties'],
+    directory,
+    variables,
+  );
+  expect(started.code, started.stderr).toBe(0);
+  const broker = JSON.parse(started.stdout);
+  await crash(broker);
+  const control = readdirSync(directory).find((it) => it.startsWith('odradek-detached'))!;
+  expect(readFileSync(join(directory, control, `${broker.pid}.start`), 'utf8')).not.toMatch(
+    /hush|"77377/,
+  );
+  expect(await odradek(['restart'])).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining(
+      'the password of --user, the password of ssl.key.password, the variable KAFKA_NUM_PARTITIONS, the variable RACK. Run',
+    ),
+  });
 });
 
 it('stop leaves the brokers of other directories alone, unless it gets a port or --all', async () => {
