@@ -9,7 +9,7 @@ import {
   logLevelOption,
   withClient,
 } from '../client-command.ts';
-import { encodingOption } from '../records/record-commands.ts';
+import { encodingOption, registryOption, whereOption } from '../records/record-commands.ts';
 
 const CLUSTERS_HELP = 'run only the flows into these clusters of the file';
 
@@ -88,6 +88,11 @@ export function addResend(program: Command): void {
         'send each dead letter to the topic that its headers name',
       ).conflicts('to'),
     )
+    .addOption(
+      new Option('--original-header <name>', 'like --to-original, with the topic in this header')
+        .conflicts('to')
+        .implies({ toOriginal: true }),
+    )
     .option(
       '-p, --partition <partition>',
       'only this partition; may be repeated',
@@ -104,6 +109,9 @@ export function addResend(program: Command): void {
     .option('--until <time>', 'only records before this time')
     .option('-k, --key <key>', 'only records with this key')
     .addOption(encodingOption('encoding of --key'))
+    .addOption(whereOption())
+    .option('--schema', 'with --where: decode keys and values with their registered schemas')
+    .addOption(registryOption())
     .option('--wait <duration>', 'how long to wait for open transactions', '70s')
     .option('--dry-run', 'count the records, and send nothing')
     .action(async (topic, options) => {

@@ -1,4 +1,4 @@
-/** `odradek resend`: selects records by offsets, time or key, and sends them to another topic of the same cluster. */
+/** `odradek resend`: selects records by offsets, time, key or content, and sends them to another topic of the same cluster. */
 import { UserError } from '../../base/user-error.ts';
 import { formatCount } from '../../broker/core/why/formatting.ts';
 import { Admin } from '../../client/admin/admin.ts';
@@ -17,20 +17,25 @@ import { type OutputOptions, printableText, printJson, printLine, printNote } fr
 import { Progress } from '../progress.ts';
 import { keyFilter } from '../records/key-filter.ts';
 import type { Encoding } from '../records/record-text.ts';
+import type { RegistryOptions } from '../schemas/registry-client.ts';
 import { parseDuration, parseSince } from '../times.ts';
 
-type ResendOptions = OutputOptions & {
-  readonly to?: string;
-  readonly toOriginal?: boolean;
-  readonly partition: readonly number[];
-  readonly offset: readonly string[];
-  readonly since?: string;
-  readonly until?: string;
-  readonly key?: string;
-  readonly encoding: Encoding;
-  readonly wait: string;
-  readonly dryRun?: boolean;
-};
+type ResendOptions = OutputOptions &
+  RegistryOptions & {
+    readonly to?: string;
+    readonly toOriginal?: boolean;
+    readonly originalHeader?: string;
+    readonly where?: string;
+    readonly schema?: boolean;
+    readonly partition: readonly number[];
+    readonly offset: readonly string[];
+    readonly since?: string;
+    readonly until?: string;
+    readonly key?: string;
+    readonly encoding: Encoding;
+    readonly wait: string;
+    readonly dryRun?: boolean;
+  };
 
 /** An item of `--offset`. `isFound` is set when a committed record lies in it. */
 type Span = {
@@ -41,9 +46,14 @@ type Span = {
 };
 
 const TARGET_HINT = 'name the target with --to TOPIC';
+const ORIGIN_HINT = `${TARGET_HINT}, or its header with --original-header NAME`;
 
 export async function resend(client: Client, topic: string, options: ResendOptions): Promise<void> {
   const { to = null, toOriginal, dryRun = false } = options;
+  if (options.schema && options.where === undefined)
+    throw new UserError('--schema requires --where');
+  if (options.registry !== undefined && !options.schema)
+    throw new UserError('--registry requires --schema');
   const spans = options.offset.flatMap((it) => it.split(',')).map(parseSpan);
   const source = await sourceOf(client, topic, spans, options);
   const survey = await surveyRecords(client, source);
@@ -51,7 +61,12 @@ export async function resend(client: Client, topic: string, options: ResendOptio
   if (missing !== undefined)
     throw new UserError(`--offset ${missing.text} selects no committed record of ${topic}`);
   if (to === null && !toOriginal) throw new UserError(targetAdvice(survey));
-  const targets = await findTargets(client, survey, to, TARGET_HINT);
+  const targets = await findTargets(
+    client,
+    survey,
+    to,
+    survey.withoutOrigin === null ? TARGET_HINT : ORIGIN_HINT,
+  );
   if (survey.abortedCount > 0)
     printNote(`skipped ${formatCount(survey.abortedCount, 'aborted record')}`);
   const progress = new Progress(false);
@@ -99,6 +114,10 @@ async function sourceOf(
   const untilMs = until === undefined ? Infinity : parseSince(until, nowMs);
   if (untilMs <= sinceMs) throw new UserError('--until must be later than --since');
   const hasKey = key === undefined ? () => true : keyFilter(key, encoding, undefined);
+  const where =
+    options.where === undefined
+      ? null
+      : await (await import('../records/where-filter.ts')).whereFilter(options.where, options);
   const topic = (await new Admin(client).topics.allWithLeaders([name]))[0]!;
   const partitions = partitionsOf(name, topic.partitions.length, options);
   const end = spans.length === 0 ? Infinity : Math.max(...spans.map((it) => it.end));
@@ -125,7 +144,8 @@ async function sourceOf(
       (spans.length === 0 || around.length > 0) &&
       timestamp >= sinceMs &&
       timestamp < untilMs &&
-      hasKey(record)
+      hasKey(record) &&
+      where?.matches(record) !== false
     );
   };
   return {
@@ -134,7 +154,11 @@ async function sourceOf(
       ...it,
       start: Math.max(it.start, start),
     })),
-    select: async (records) => records.filter(isSelected),
+    originalHeader: options.originalHeader,
+    async select(records) {
+      await where?.prepare(records);
+      return records.filter(isSelected);
+    },
   };
 }
 

@@ -20,6 +20,7 @@ export type ConsumeOptions = PrintOptions &
   StartOptions & {
     /** A string prints only the records with that key. `true` prints the key of every record. */
     readonly key?: string | true | undefined;
+    readonly where?: string | undefined;
     readonly partition: readonly string[];
     readonly group?: string | undefined;
     readonly maxRecords?: number | undefined;
@@ -48,7 +49,22 @@ export async function consumeRecords(
       '--partition cannot be combined with --group: the group assigns the partitions',
     );
   }
-  const { decodeKey, ...printer } = await consumedPrinter(options);
+  const { decodeKey, ...decoding } = await consumedPrinter(options);
+  const hasKey = typeof key === 'string' ? keyFilter(key, encoding, decodeKey) : null;
+  const where =
+    options.where === undefined
+      ? null
+      : await (await import('./where-filter.ts')).whereFilter(options.where, options);
+  const printer: ConsumedPrinter =
+    where === null
+      ? decoding
+      : {
+          print: decoding.print,
+          async prepare(records) {
+            await where.prepare(records);
+            await decoding.prepare?.(records);
+          },
+        };
   const observer = client.newObserver();
   await consume(client, {
     topics: parseTopics(topics),
@@ -60,7 +76,7 @@ export async function consumeRecords(
     maxRecords: options.maxRecords ?? Infinity,
     idleMsMax: Infinity,
     isCommittedOnly: options.readCommitted === true,
-    ...(typeof key === 'string' && { isWanted: keyFilter(key, encoding, decodeKey) }),
+    isWanted: (record) => hasKey?.(record) !== false && where?.matches(record) !== false,
     ...(options.readCommitted ? printer : withTransactionLabels(observer, printer)),
   }).finally(() => observer.close());
 }

@@ -2,6 +2,13 @@
 import { type Command, Option } from 'commander';
 import { clientCommand, collect, wholeNumber, withClient } from '../client-command.ts';
 
+export function whereOption(): Option {
+  return new Option(
+    '--where <expression>',
+    `only records that match this filter, such as 'value.total > 100 && headers.source == "web"'`,
+  );
+}
+
 export function encodingOption(
   description: string = 'encoding of keys, values and headers',
 ): Option {
@@ -158,6 +165,7 @@ export function addConsume(program: Command): void {
       '-k, --key [key]',
       'print only records with this key; without an argument, print the keys',
     )
+    .addOption(whereOption())
     .option('-g, --group <group>', 'join this consumer group and commit offsets')
     .option('--share <group>', 'join this share group and accept each printed record')
     .option('--release', 'with --share: release each printed record for redelivery')

@@ -43,8 +43,13 @@ function checkOptions(group: string, options: ConsumeOptions): void {
   if (group === '') throw new UserError('--share requires a group id');
   if (options.group !== undefined)
     throw new UserError('specify either --group or --share, not both');
-  if (options.partition.length > 0 || typeof options.key === 'string') {
-    const option = options.partition.length > 0 ? '--partition' : '--key';
+  const selections = {
+    '--partition': options.partition.length > 0,
+    '--key': typeof options.key === 'string',
+    '--where': options.where !== undefined,
+  };
+  const [option] = Object.entries(selections).find(([, isGiven]) => isGiven) ?? [];
+  if (option !== undefined) {
     throw new UserError(
       `${option} cannot be combined with --share: the broker chooses the records`,
     );

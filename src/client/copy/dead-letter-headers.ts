@@ -33,12 +33,14 @@ export function withNumberAsText(header: RecordHeader): RecordHeader {
 }
 
 /** Returns where a dead letter failed first. Each retry topic appends its own headers after those. */
-export function originOf(headers: readonly RecordHeader[]): Origin | null {
-  const topic = headers.find(
-    ({ key, value }) => value?.length && ORIGINAL_TOPIC_HEADERS.includes(key),
-  );
+export function originOf(
+  headers: readonly RecordHeader[],
+  names: readonly string[] = ORIGINAL_TOPIC_HEADERS,
+): Origin | null {
+  const topic = headers.find(({ key, value }) => value?.length && names.includes(key));
   if (topic === undefined) return null;
-  const header = headers.find(({ key }) => key === topic.key.replace(/topic$/, 'partition'));
+  const name = topic.key.replace(/topic$/, 'partition');
+  const header = name === topic.key ? undefined : headers.find(({ key }) => key === name);
   const text = String(header && withNumberAsText(header).value);
   return {
     topic: topic.value!.toString(),

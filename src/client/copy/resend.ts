@@ -23,6 +23,8 @@ export type ResendSource = {
   readonly topic: MetadataResponseTopic;
   /** At most one range for each partition. They must end at or before the last stable offsets. */
   readonly ranges: readonly Range[];
+  /** The header with a dead letter's original topic. Default: those of the known frameworks. */
+  readonly originalHeader?: string | undefined;
   /** Returns those records of a batch that are selected. */
   select(records: readonly FetchedRecord[]): Promise<readonly FetchedRecord[]>;
 };
@@ -34,6 +36,8 @@ export type Survey = {
   readonly countByOrigin: ReadonlyMap<string, number>;
   /** Names the first record that has no original topic, or is null if all have one. */
   readonly withoutOrigin: string | null;
+  /** The headers that were searched for an original topic. */
+  readonly headerNames: readonly string[];
 };
 
 export type Targets = {
@@ -50,19 +54,20 @@ const LISTED_MAX = 20;
 export async function surveyRecords(client: Client, source: ResendSource): Promise<Survey> {
   const reader = new RangeReader(client, source.topic, source.ranges);
   const countByOrigin = new Map<string, number>();
+  const headerNames = originalHeadersOf(source);
   let withoutOrigin: string | null = null;
   let count = 0;
   for await (const records of selected(reader, source)) {
     count += records.length;
     for (const record of records) {
-      const topic = originOf(record.headers)?.topic;
+      const topic = originOf(record.headers, headerNames)?.topic;
       if (topic === undefined)
         withoutOrigin ??= `offset ${record.offset} of ${topicPartitionKey(record)}`;
       else if (countByOrigin.size <= ORIGINS_MAX)
         countByOrigin.set(topic, (countByOrigin.get(topic) ?? 0) + 1);
     }
   }
-  return { count, abortedCount: reader.abortedCount, countByOrigin, withoutOrigin };
+  return { count, abortedCount: reader.abortedCount, countByOrigin, withoutOrigin, headerNames };
 }
 
 /**
@@ -86,9 +91,16 @@ export async function findTargets(
   return { to, partitionCounts: new Map(topics.map((it) => [it.name!, it.partitions.length])) };
 }
 
-function originalTopics({ countByOrigin, withoutOrigin }: Survey, targetHint: string): string[] {
+function originalHeadersOf({ originalHeader }: ResendSource): readonly string[] {
+  return originalHeader === undefined ? ORIGINAL_TOPIC_HEADERS : [originalHeader];
+}
+
+function originalTopics(
+  { countByOrigin, withoutOrigin, headerNames }: Survey,
+  targetHint: string,
+): string[] {
   if (withoutOrigin !== null) {
-    const known = `${ORIGINAL_TOPIC_HEADERS.slice(0, -1).join(', ')} or ${ORIGINAL_TOPIC_HEADERS.at(-1)}`;
+    const known = headerNames.join(', ').replace(/, (?!.*, )/, ' or ');
     throw new UserError(
       `${withoutOrigin} has no header that names its original topic (${known}): ${targetHint}`,
     );
@@ -110,8 +122,9 @@ export function resendRecords(
   { to, partitionCounts }: Targets,
   onProgress?: (count: number) => void,
 ): Promise<number> {
+  const headerNames = originalHeadersOf(source);
   const change = (record: FetchedRecord): Changes => {
-    const origin = originOf(record.headers);
+    const origin = originOf(record.headers, headerNames);
     const topic = to ?? origin!.topic;
     const count = partitionCounts.get(topic)!;
     // The original partition is right for any partitioner. Records without a key stay together, and so in order.

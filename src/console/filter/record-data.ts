@@ -6,9 +6,7 @@
 import { parsePlainJson } from '../../base/json/plain-json.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import { withNumberAsText } from '../../client/copy/dead-letter-headers.ts';
-import type { DecodedRecord } from '../records/decoded-record.ts';
 import { textIn } from '../records/display-bytes.ts';
-import type { SchemaData } from '../schemas/record-schemas.ts';
 
 export type Data =
   | null
@@ -18,6 +16,16 @@ export type Data =
   | string
   | readonly Data[]
   | { readonly [name: string]: Data };
+
+/** A key or value as JSON. It is null, or has no JSON, if no decoder or schema has decoded the bytes. */
+export type DecodedPart = { readonly json: string | null } | null;
+
+/** A record whose parts are decoded when they are read. */
+type DecodedRecord = {
+  readonly record: FetchedRecord;
+  readonly keyData: DecodedPart;
+  readonly valueData: DecodedPart;
+};
 
 const NUMBER = /^-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?$/;
 /**
@@ -67,7 +75,7 @@ export class FilteredRecord {
     return this.opened.valueData?.json ?? textOf(this.record.value);
   }
 
-  private read(bytes: Buffer | null, decode: () => SchemaData | null): Data {
+  private read(bytes: Buffer | null, decode: () => DecodedPart): Data {
     if (bytes === null) return null;
     const known = this.known.get(bytes);
     if (known !== undefined) return known;
