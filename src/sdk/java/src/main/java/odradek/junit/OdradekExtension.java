@@ -100,7 +100,7 @@ final class OdradekExtension implements ParameterResolver, BeforeEachCallback, A
         }
         for (ExtensionContext owner = context;; owner = owner.getParent().orElseThrow()) {
             var annotation = AnnotationSupport.findAnnotation(owner.getElement(), EmbeddedOdradek.class);
-            // Each invocation of a @ParameterizedClass has a context for the same class, but afterAll gets only their parent.
+            // Each invocation of a @ParameterizedClass has a context for the class, but afterAll gets their parent.
             boolean isInvocation = owner.getParent().flatMap(ExtensionContext::getElement).equals(owner.getElement());
             if (annotation.isPresent() && !isInvocation) {
                 return owner.getStore(NAMESPACE).getOrComputeIfAbsent(
