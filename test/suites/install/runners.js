@@ -9,7 +9,7 @@ import {
   SHIPPED_NODE,
 } from '../../support/kept-packages.js';
 import { root, temporaryDirectory } from '../../support/run.js';
-import { examples, here, once, packedFile, run } from './project.js';
+import { copyOf, examples, here, once, packedFile, run } from './project.js';
 
 /** package.json has Vitest 4, the last version that runs on Node 20. */
 const VITEST_5 = 'vitest@5.1.2';
@@ -120,7 +120,17 @@ function casesOf(row, majors, runOn) {
   });
 }
 
+/** This example names its own dependencies, whose client needs Node 22. */
+async function checkOrderService(major) {
+  const cwd = copyOf('docs/examples/order-service');
+  const node = await nodeOf(major);
+  await run('npm', ['install', '--prefer-offline', await packedFile(), VITEST_5], { cwd, node });
+  const args = [join(cwd, 'node_modules/vitest/vitest.mjs'), 'run', LONG_TIMEOUT];
+  await check({ example: '.', args, prints: [/3 passed/] }, cwd, major);
+}
+
 export const runnerCases = [
+  ...casesOf('an order service', [SHIPPED_NODE], checkOrderService),
   ...runners.flatMap((runner) =>
     casesOf(runner.name, [ownNode, OLDEST_NODE, NEWEST_NODE], async (major) =>
       check(runner, await examples(), major),
