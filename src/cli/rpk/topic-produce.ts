@@ -3,10 +3,10 @@ import type { OptionValues } from 'commander';
 import { UserError } from '../../base/user-error.ts';
 import type { Client } from '../../client/client.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
-import type { Producer } from '../../client/producer/producer.ts';
-import type { ProducerRecord } from '../../client/producer/producer-types.ts';
+import type { AcknowledgedBatch, ProducerRecord } from '../../client/producer/producer-types.ts';
 import { findCompressionType } from '../../protocol/compression/compression.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
+import { decodeBatch } from '../../protocol/records/decode-batch.ts';
 import { printNote } from '../output.ts';
 import { openProducer, parseAcks } from '../records/produce.ts';
 import { produceInput } from '../records/produce-input.ts';
@@ -27,12 +27,17 @@ export async function produceAsRpk([topic = '']: string[], options: OptionValues
   const format = recordFormatter(unescaped(kcatFormat(outputFormat, '--output-format')), 'utf8');
   await useSuggestingClient(options, async (client) => {
     if (!options['allowAutoTopicCreation']) await requireTopic(client, topic);
-    const producer = await openProducer(client, topic, { acks, compressionType });
+    const producer = await openProducer(client, topic, {
+      acks,
+      compressionType,
+      onAcknowledged: (batch) => printBatch(topic, batch, format),
+    });
     const { length } = (await producer.loadTopic(topic)).partitions;
     if (partition >= length)
       throw new UserError(`partition ${partition} does not exist: the last is ${length - 1}`);
     if (process.stdin.isTTY) printNote('enter one record per line; end with Ctrl-D');
-    await produceLines(producer, topic, parse, format);
+    await produceInput(producer, topic, parse, false, () => {});
+    await producer.flush();
   });
 }
 
@@ -68,36 +73,18 @@ function lineParser(
   };
 }
 
-/** Prints each record when it is acknowledged, and stops reading when one has failed. */
-async function produceLines(
-  producer: Producer,
+/** Decodes the batch again, which costs less than to keep each record until its acknowledgement. */
+function printBatch(
   topic: string,
-  parse: (line: Buffer) => ProducerRecord,
+  { partition, baseOffset, logAppendTimeMs, bytes }: AcknowledgedBatch,
   format: (record: FetchedRecord) => ByteText,
-): Promise<void> {
+): void {
   let text = '';
-  const write = (): void => {
-    if (text !== '') process.stdout.write(Buffer.from(text, 'latin1'));
-    text = '';
-  };
-  let failure: unknown;
-  const fail = (error: unknown): void => {
-    failure ??= error;
-    process.stdin.destroy();
-  };
-  const send = (line: Buffer): null => {
-    if (failure !== undefined) return null;
-    const record = parse(line);
-    producer.sendBuffered(topic, record).then(({ partition, offset, timestampMs: timestamp }) => {
-      // The records of a batch are acknowledged together, and share one write.
-      if (text === '') queueMicrotask(write);
-      const { key, value, headers } = record;
-      text += format({ topic, partition, offset, timestamp, key, value, headers } as FetchedRecord);
-    }, fail);
-    return null;
-  };
-  await produceInput(producer, topic, send, false, write).catch(fail);
-  await producer.flush().catch(fail);
-  write();
-  if (failure !== undefined) throw failure;
+  for (const record of decodeBatch(bytes).records) {
+    const { key, value } = record;
+    const offset = baseOffset < 0 ? -1 : baseOffset + record.offset;
+    const timestamp = logAppendTimeMs < 0 ? record.timestamp : logAppendTimeMs;
+    text += format({ topic, partition, offset, timestamp, key, value } as FetchedRecord);
+  }
+  if (text !== '') process.stdout.write(Buffer.from(text, 'latin1'));
 }

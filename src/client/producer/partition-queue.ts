@@ -11,15 +11,14 @@
  */
 import { NO_SEQUENCE } from '../../protocol/records/record-batch.ts';
 import { topicPartitionKey } from '../partition-offsets.ts';
-import {
-  type Acknowledgement,
-  type BatchFormat,
-  formatFor,
-  ProducerBatch,
-  type Waiter,
-} from './producer-batch.ts';
+import { type BatchFormat, formatFor, ProducerBatch, type Waiter } from './producer-batch.ts';
 import type { Sequence } from './producer-identity.ts';
-import type { Delivery, ProducerRecord } from './producer-types.ts';
+import type {
+  Acknowledgement,
+  Delivery,
+  ProducerOptions,
+  ProducerRecord,
+} from './producer-types.ts';
 
 /** The total size of the batches in all queues of one producer. The queues share this object. */
 export type BufferUsage = { sizeBytes: number };
@@ -48,6 +47,7 @@ export class PartitionQueue {
   delivery: Delivery | null = null;
   private readonly format: BatchFormat;
   private readonly usage: BufferUsage;
+  private readonly onAcknowledged: ProducerOptions['onAcknowledged'];
   private inFlightLeaderId = -1;
   private isSequenceKnownToLeader = false;
 
@@ -57,6 +57,7 @@ export class PartitionQueue {
     format: BatchFormat,
     batchBytesMax: number,
     usage: BufferUsage,
+    onAcknowledged: ProducerOptions['onAcknowledged'],
   ) {
     this.topic = topic;
     this.partition = partition;
@@ -64,6 +65,7 @@ export class PartitionQueue {
     this.format = format;
     this.batchBytesMax = batchBytesMax;
     this.usage = usage;
+    this.onAcknowledged = onAcknowledged;
   }
 
   get isEmpty(): boolean {
@@ -175,6 +177,8 @@ export class PartitionQueue {
       const timestampMs = logAppendTimeMs < 0 ? waiter.timestampMs : logAppendTimeMs;
       waiter.resolve({ partition: this.partition, offset: offsetOf(index), timestampMs });
     }
+    const { partition } = this;
+    this.onAcknowledged?.({ partition, baseOffset, logAppendTimeMs, bytes: batch.bytes });
   }
 
   private removeHead(): ProducerBatch {

@@ -14,7 +14,7 @@ import {
 import { RecordBatchBuilder } from '../../protocol/records/record-batch-builder.ts';
 import type { RetryBudget } from '../retries.ts';
 import type { Sequence } from './producer-identity.ts';
-import type { ProducerRecord, SentRecord } from './producer-types.ts';
+import type { Acknowledgement, ProducerRecord, SentRecord } from './producer-types.ts';
 
 export type Codec = {
   readonly compressionType: CompressionType;
@@ -33,8 +33,6 @@ export type Waiter = {
   readonly resolve: (sent: SentRecord) => void;
   readonly reject: (error: unknown) => void;
 };
-
-export type Acknowledgement = { readonly baseOffset: number; readonly logAppendTimeMs: number };
 
 export type BatchFailure = {
   readonly error: unknown;

@@ -55,6 +55,16 @@ export type ProducerOptions = {
    * producer.
    */
   readonly onTrouble?: (error: KafkaError) => void;
+  /** Called for each acknowledged batch, in the order of its partition. It must not throw. */
+  readonly onAcknowledged?: (batch: AcknowledgedBatch) => void;
+};
+
+export type Acknowledgement = { readonly baseOffset: number; readonly logAppendTimeMs: number };
+
+/** `bytes` is the batch as it was sent, so its offsets begin at 0. Either number of the acknowledgement can be -1. */
+export type AcknowledgedBatch = Acknowledgement & {
+  readonly partition: number;
+  readonly bytes: Buffer;
 };
 
 /** Where a record was written. */

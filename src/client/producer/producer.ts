@@ -279,8 +279,16 @@ export class Producer {
   }
 
   private addQueue(topic: string, state: TopicState, partition: number): PartitionQueue {
-    const { batchBytes = BATCH_BYTES } = this.options;
-    const queue = new PartitionQueue(topic, partition, this.format, batchBytes, this.sender.usage);
+    const { batchBytes = BATCH_BYTES, onAcknowledged } = this.options;
+    const { usage } = this.sender;
+    const queue = new PartitionQueue(
+      topic,
+      partition,
+      this.format,
+      batchBytes,
+      usage,
+      onAcknowledged,
+    );
     state.queues.set(partition, queue);
     return queue;
   }

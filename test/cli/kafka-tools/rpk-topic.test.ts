@@ -105,6 +105,30 @@ it('rpk topic produce fails, and reports no offset, for a record that the broker
   });
 });
 
+it('rpk topic produce writes no line behind one that the broker rejects', async () => {
+  await run('create gapless -c max.message.bytes=1000');
+  const input = `a\\n${'b'.repeat(2000)}\\nc\\n`;
+  expect(await run(`produce gapless -z none -o %o=%v; <<< ${input}`)).toEqual({
+    printed: '0=a;[1]\n',
+    error: expect.stringContaining('MESSAGE_TOO_LARGE'),
+  });
+  expect((await run('consume gapless -o :end -f %v')).printed).toBe('a[0]\n');
+});
+
+it("rpk topic produce prints the broker's timestamp for a topic with LogAppendTime", async () => {
+  await using own = await startTestBroker({
+    topics: { stamped: { config: { 'message.timestamp.type': 'LogAppendTime' } } },
+  });
+  await own.time.advance(HOUR_MS);
+  const words = ['rpk', 'topic', 'produce', 'stamped', '-o', '%d', '--brokers'];
+  const { stdout } = await runCommand(
+    [...words, own.bootstrapServers],
+    [Buffer.from('a\n')],
+    runCommandLine,
+  );
+  expect(await own.records('stamped')).toMatchObject([{ timestamp: Number(stdout) }]);
+});
+
 it("rpk topic produce keeps a last line without a line feed, which Redpanda's drops", async () => {
   await run('create unended');
   expect((await run('produce unended -o %o=%v; <<< a\\nb')).printed).toBe('0=a;1=b;[0]\n');
