@@ -64,7 +64,7 @@ export function loadOptionalPackage<Exports>(specifier: string, neededBy: string
   let found: string | null = null;
   for (const origin of originsOf(name)) {
     const load = createRequire(origin);
-    const path = findFile(load, specifier);
+    const path = findFile(load, specifier, name);
     if (path === null) continue;
     const version = versionAt(dirname(path), name);
     if (version === null || isSupported(name, version)) return load(specifier) as Exports;
@@ -112,11 +112,16 @@ function* originsOf(name: string): Generator<string> {
   if (TESTED_VERSIONS.has(name)) yield join(libraryDirectory(name, process.env), 'package.json');
 }
 
-function findFile(load: NodeJS.Require, specifier: string): string | null {
+/** Returns any file of the package. */
+function findFile(load: NodeJS.Require, specifier: string, name: string): string | null {
   try {
     return load.resolve(specifier);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'MODULE_NOT_FOUND') return null;
-    throw error;
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === 'MODULE_NOT_FOUND') return null;
+    if (code !== 'ERR_PACKAGE_PATH_NOT_EXPORTED') throw error;
+    // An unsupported version may not export the file to `require`.
+    const manifests = load.resolve.paths(name)?.map((it) => join(it, name, 'package.json'));
+    return manifests?.find(existsSync) ?? null;
   }
 }

@@ -178,6 +178,20 @@ it.each([
   expect(load()).toEqual({ version: isSupported ? version : '2.4.0' });
 });
 
+it('passes over an old version that exports only to `import`', () => {
+  const [name, project] = ['import-only', temporaryDirectory()];
+  const oldest = (OLDEST_VERSIONS as Map<string, string>).set(name, '2.0.0');
+  const cwd = vi.spyOn(process, 'cwd').mockReturnValue(project);
+  onTestFinished(() => {
+    oldest.delete(name);
+    cwd.mockRestore();
+  });
+  addPackage(project, name, '1.0.0');
+  const manifest = { name, version: '1.0.0', exports: { import: './index.js' } };
+  writeFileSync(join(project, 'node_modules', name, 'package.json'), JSON.stringify(manifest));
+  expect(() => loadOptionalPackage(name, 'the test')).toThrow('2.0.0 or later, but found 1.0.0');
+});
+
 it('accepts every version of an optional peer in package.json, because npm would refuse to install beside another', () => {
   const manifest = readFileSync(new URL('../../../package.json', import.meta.url), 'utf8');
   expect(new Set(Object.values(JSON.parse(manifest).peerDependencies))).toEqual(new Set(['*']));
