@@ -67,8 +67,8 @@ const PLAIN_DIAL: Dial = {
 
 type PendingRequest = {
   readonly correlationId: number;
-  /** How long the broker may send nothing while this response is due. */
   readonly apiKey: number;
+  /** How long the broker may send nothing while this response is due. */
   readonly timeoutMs: number;
   readonly read: (frame: Buffer) => void;
   readonly fail: (error: Error) => void;
@@ -141,12 +141,15 @@ export class Connection {
   }
 
   private closedError(): ConnectionClosedError {
-    // A TLS listener responds to no plaintext request. Before authentication, a listener responds only to ApiVersions,
-    // but other causes can close the connection of a request that the node does not answer at once.
     const isAfterVersions = this.responseCount === 1;
-    const isSuspect =
-      this.responseCount === 0 || (isAfterVersions && IMMEDIATE.has(this.waiting[0]?.apiKey));
-    const why = isSuspect ? ': it may require TLS (--tls-ca) or authentication (--user)' : '';
+    let why = '';
+    // A TLS listener responds to no plaintext request, and neither does a proxy whose broker is starting.
+    if (this.responseCount === 0 && !('encrypted' in this.socket))
+      why = ' before any response: it is not ready, or it requires TLS (--tls-ca)';
+    // Before authentication, a listener responds only to ApiVersions. Other causes can close the connection of a request
+    // that the node does not answer at once.
+    else if (isAfterVersions && IMMEDIATE.has(this.waiting[0]?.apiKey))
+      why = ': it may require authentication (--user)';
     return new ConnectionClosedError(
       `${this.address} closed the connection${why}`,
       isAfterVersions,

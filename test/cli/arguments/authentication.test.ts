@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runCommandLine } from '../../../src/cli/command-line.ts';
 import { type Broker, startBroker } from '../../../src/index.ts';
+import { startTestBroker } from '../../../src/testing/index.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { runCommand } from '../run-command.ts';
 
@@ -102,11 +103,20 @@ describe('commands', () => {
     },
   );
 
+  it('a TLS connection that closes before any response gets no hint', async () => {
+    await using kafka = await startTestBroker({ tls: true });
+    kafka.faults.add({ api: 'ApiVersions', connection: 'close' });
+    const words = [...LIST, '-b', kafka.bootstrapServers, '--tls-ca', kafka.tls!.caFile];
+    await expect(runCommand(words, [], runCommandLine)).rejects.toThrow(/closed the connection$/);
+  });
+
   it('commands explain TLS and authentication failures', async () => {
     const trust = ['--tls-ca', encrypted.tls!.caFile];
-    const why = 'it may require TLS (--tls-ca) or authentication (--user)';
+    const why = 'closed the connection: it may require authentication (--user)';
     await expect(run(plain, LIST)).rejects.toThrow(why);
-    await expect(run(encrypted, LIST)).rejects.toThrow(why);
+    await expect(run(encrypted, LIST)).rejects.toThrow(
+      /before any response: it is not ready, or it requires TLS \(--tls-ca\)$/,
+    );
     await expect(run(encrypted, [...LIST, ...trust])).rejects.toThrow(why);
     await expect(run(encrypted, [...LIST, '--tls'])).rejects.toThrow('untrusted certificate');
     await expect(run(plain, [...LIST, '--tls'])).rejects.toThrow(/TLS/);
