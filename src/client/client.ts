@@ -159,10 +159,16 @@ export class Client {
   ): Promise<Response> {
     const address = await this.addressOf(brokerId);
     let wasSent = false;
-    try {
+    const send = async (): Promise<Response> => {
       const connection = await this.open(address);
       wasSent = true;
-      return await connection.request(api, message);
+      return connection.request(api, message);
+    };
+    try {
+      return await send().catch((error: unknown) => {
+        if (!(error instanceof ConnectionClosedError) || !wasSent) throw error;
+        return repeatAfter(error, api, this, send);
+      });
     } catch (error) {
       if (!(error instanceof UnavailableError) || !this.isOpen) throw error;
       throw new LostBrokerError(error, wasSent);

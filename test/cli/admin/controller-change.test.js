@@ -1,5 +1,6 @@
 /** A controller that resigns closes the connections of its pending requests. */
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { runCommandLine } from '../../../src/cli/command-line.ts';
 import { Admin } from '../../../src/client/admin/admin.ts';
 import { Client } from '../../../src/client/client.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
@@ -14,7 +15,8 @@ function adminOf({ bootstrapServers }) {
 }
 
 it('topics create succeeds if its controller is cut off from the quorum, and resigns', async () => {
-  await using cluster = await startTestCluster({ timeoutMs: 120_000 });
+  const cluster = await startTestCluster({ timeoutMs: 120_000 });
+  onTestFinished(() => cluster.stop());
   const admins = new Map(cluster.brokers.map((broker) => [broker.nodeId, adminOf(broker)]));
   const leaderSeenBy = async (id) => (await admins.get(id).quorum.describe()).partition.leaderId;
   const leaderId = await leaderSeenBy(1);
@@ -41,6 +43,14 @@ describe('a request whose connection is closed', () => {
     expect((await admin.topics.createOne({ name: 'orders' })).errorCode).toBe(ErrorCode.NONE);
   });
 
+  it('is repeated if it alters the configs of one broker', async () => {
+    const { kafka } = await closingAt('IncrementalAlterConfigs');
+    const words = 'kafka-configs --alter --broker 1 --add-config log.cleaner.threads=2'.split(' ');
+    const all = [...words, '--bootstrap-server', kafka.bootstrapServers];
+    const { stdout } = await runCommand(all, [], runCommandLine);
+    expect(String(stdout)).toContain('Completed updating config for broker 1');
+  });
+
   it('is not repeated if it deletes, and the error does not blame security', async () => {
     const { kafka, admin } = await closingAt('DeleteTopics');
     await expect(admin.topics.delete(['old'])).rejects.toThrow(
@@ -50,7 +60,8 @@ describe('a request whose connection is closed', () => {
   });
 
   it('names authentication at once if the listener requires it', async () => {
-    await using kafka = await startTestBroker({ users: { alice: 'secret' }, timeoutMs: 120_000 });
+    const kafka = await startTestBroker({ users: { alice: 'secret' }, timeoutMs: 120_000 });
+    onTestFinished(() => kafka.stop());
     await expect(adminOf(kafka).topics.createOne({ name: 'orders' })).rejects.toThrow(
       'authentication (--user)',
     );
