@@ -90,6 +90,11 @@ describe('a properties file', () => {
       expect((await run(COMMAND_CONFIG, write(text))).stderr).toBe('');
   });
 
+  it('the warning about a long line has only its beginning', async () => {
+    const { stderr } = await run(COMMAND_CONFIG, write(`ssl.${'a'.repeat(100_000)}`));
+    expect(stderr).toMatch(/unknown config ssl\.a{96}… is ignored/);
+  });
+
   it('a value may have 500,000 continuation lines, or as many backslashes', () => {
     const path = write(`a=${'xy\\\n'.repeat(500_000)}\nb=${'\\'.repeat(500_000)}z`);
     expect([...readUserProperties(path).values()].map((it) => it.length)).toEqual([1e6, 250_001]);

@@ -1,5 +1,6 @@
 /** Warnings about unknown configs and configs without effect, logged at startup and when configs change. */
 
+import { excerpt } from '../../../base/text/excerpt.ts';
 import { javaTrim } from '../../../base/text/java-trim.ts';
 import { nearestWord } from '../../../base/text/nearest-word.ts';
 import {
@@ -45,7 +46,7 @@ export function unknownConfigText(
 ): string {
   const nearest = nearestWord(key, names, TYPOS_MAX);
   const from = place === undefined ? '' : ` (from ${place})`;
-  return `unknown config ${key} is ignored${from}${nearest === null ? '' : `: did you mean ${nearest}?`}`;
+  return `unknown config ${excerpt(key)} is ignored${from}${nearest === null ? '' : `: did you mean ${nearest}?`}`;
 }
 
 function nodeConfigNames(): string[] {
