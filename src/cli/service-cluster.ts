@@ -1,6 +1,8 @@
 /** Tells whether a schema registry or a Connect worker serves the cluster that a command addresses. */
+
 import { sendJsonRequest } from '../http/service-client.ts';
 import { readUserText } from '../platform/files/user-file.ts';
+import { COMMAND_CLIENT_ID } from '../protocol/client-kind.ts';
 import type { ConnectionOptions } from './client-options.ts';
 import { useClient } from './use-client.ts';
 import { parseUser } from './user-argument.ts';
@@ -27,7 +29,8 @@ export async function compareClusters(
   const ca = caFile === undefined ? undefined : readUserText(caFile);
   let served: string | undefined;
   try {
-    const { body } = await sendJsonRequest({ url, login, ca, timeoutMs }, 'GET', PATHS[name]);
+    const service = { url, login, ca, timeoutMs, userAgent: COMMAND_CLIENT_ID };
+    const { body } = await sendJsonRequest(service, 'GET', PATHS[name]);
     const identity: Identity = JSON.parse(body.toString());
     served = identity.kafka_cluster_id ?? identity.scope?.clusters?.['kafka-cluster'];
   } catch (error) {

@@ -5,11 +5,13 @@
  * - A service that authenticates its callers gets the user's own credentials, and authorizes the request itself.
  * - Any other service cannot tell users apart, so the console checks the user's ACLs on the cluster first.
  */
+
 import { isAuthorizedOnCluster, type Login } from '../client/caller-authorization.ts';
 import type { Client } from '../client/client.ts';
 import { BadRequestError, ForbiddenError, NotFoundError } from '../http/query.ts';
 import { parseServiceUrl, sendJsonRequest } from '../http/service-client.ts';
 import { AclOperation, operationName } from '../protocol/acl.ts';
+import { CONSOLE_CLIENT_ID } from '../protocol/client-kind.ts';
 import type { ConsoleHost, ServiceName } from './console-host.ts';
 
 /** The URLs of services in other processes, each empty if there is none. A URL may include credentials. */
@@ -122,7 +124,7 @@ async function send(
   path: string,
   json?: object,
 ): Promise<{ readonly status: number; readonly text: string }> {
-  const options = { ...target, timeoutMs: TIMEOUT_MS };
+  const options = { ...target, timeoutMs: TIMEOUT_MS, userAgent: CONSOLE_CLIENT_ID };
   const response = await sendJsonRequest(options, method, path, json).catch(
     (error: NodeJS.ErrnoException) => {
       throw new BadRequestError(`no response from ${title}: ${error.message || error.code}`);

@@ -18,6 +18,8 @@ export type ServiceClientOptions = {
   readonly ca?: string | undefined;
   /** The timeout for each response from the service. Default: 60 s. */
   readonly timeoutMs?: number | undefined;
+  /** The client id by which Odradek's schema registry tells a test helper, the console or a command from an application. */
+  readonly userAgent?: string | undefined;
 };
 
 /** `name` is what messages call the service, such as `schema registry`. */
@@ -71,9 +73,10 @@ export class ServiceClient {
     if (dots !== undefined) throw new UserError(`invalid name "${dots}": a URL cannot contain it`);
     const { origin, authorization } = this;
     const { name, mediaType } = this.service;
-    const { ca, timeoutMs, loginHint } = this.options;
+    const { ca, timeoutMs, loginHint, userAgent } = this.options;
     const headers = {
       accept: mediaType,
+      ...(userAgent && { 'user-agent': userAgent }),
       ...(body !== null && { 'content-type': mediaType }),
       ...(authorization !== null && { authorization }),
     };
@@ -100,7 +103,7 @@ export class ServiceClient {
 
 /** Sends one request to a service. Unlike `ServiceClient`, it leaves every failure to the caller. */
 export function sendJsonRequest(
-  { url, login, ca, timeoutMs }: Omit<ServiceClientOptions, 'loginHint'>,
+  { url, login, ca, timeoutMs, userAgent }: Omit<ServiceClientOptions, 'loginHint'>,
   method: string,
   path: string,
   json?: object,
@@ -109,6 +112,7 @@ export function sendJsonRequest(
   const headers = {
     ...(json !== undefined && { 'content-type': 'application/json' }),
     ...(authorization && { authorization }),
+    ...(userAgent && { 'user-agent': userAgent }),
   };
   const body = json === undefined ? null : Buffer.from(JSON.stringify(json));
   return sendHttpRequest(new URL(url + path), { method, headers, body, ca }, timeoutMs);

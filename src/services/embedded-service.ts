@@ -21,6 +21,7 @@ import {
 } from './client-listener.ts';
 import { announceService } from './local-services.ts';
 import type { HttpService } from './service-site.ts';
+import type { HostCalls } from './worker/messages.ts';
 
 export type EmbeddedOptions = {
   readonly broker: ListeningBroker;
@@ -58,6 +59,7 @@ export type Endpoint = {
 export type EmbeddedService<Settings> = HttpService & {
   /** Returns the settings for the service's worker thread. It is called at the first request. */
   settings(endpoint: Endpoint): Promise<Settings>;
+  readonly calls?: HostCalls;
 };
 
 /**
@@ -68,7 +70,7 @@ export type EmbeddedService<Settings> = HttpService & {
  * @throws UserError If the port is in use, or there is neither a suitable client listener nor a plaintext listener.
  */
 export async function startEmbeddedService<Settings>(
-  { name, title, limits, settings }: EmbeddedService<Settings>,
+  { name, title, limits, settings, calls }: EmbeddedService<Settings>,
   options: EmbeddedOptions,
 ): Promise<LazyServer & { readonly host: string }> {
   const { logger, broker, otherHosts, certificate: local = null } = options;
@@ -92,6 +94,7 @@ export async function startEmbeddedService<Settings>(
     return new ServiceWorker({
       name,
       settings: await settings(endpoint),
+      host: calls,
       epoch: options.epoch,
       heapMegabytes: config.int(HEAP_CONFIG),
       logger,

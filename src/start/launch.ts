@@ -176,6 +176,7 @@ export class Launch<Own extends Nodes = Nodes> implements NodeContext {
       },
       login: security.login,
       registryUrl: services.urls.schemaRegistryUrl,
+      registryPorts: services.registryPorts,
       restoreCount: () => nodes.restoreCount ?? 0,
       warn: (text) => this.warn(text),
     });

@@ -2,6 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { type Channel, channel } from 'node:diagnostics_channel';
 import { hrtime } from 'node:process';
+import type { RegistryEventListener } from '../../protocol/libraries/registry-events.ts';
 import type { KafkaConfig } from '../core/config/kafka-config.ts';
 import type { ClientEvent, ClientEventListener } from '../core/hints/client-events.ts';
 
@@ -12,6 +13,9 @@ export type PublishedEvent = {
   readonly atMicros: number;
   readonly clientEvent: ClientEvent;
 };
+
+/** The `cluster` of the events of all schema registries. */
+export const REGISTRIES = 'registries';
 
 const events: Channel = channel('odradek.client.event');
 
@@ -33,7 +37,20 @@ export function clientEventListener(
   const quorum =
     staticProperties.get('controller.quorum.voters') ||
     staticProperties.get('controller.quorum.bootstrap.servers');
-  const cluster = (isStandalone ? undefined : quorum) ?? randomUUID();
+  return publishing((isStandalone ? undefined : quorum) ?? randomUUID(), own);
+}
+
+/** The same for a new schema registry, whose events belong to no cluster. */
+export function registryEventListener(
+  own?: RegistryEventListener,
+): RegistryEventListener | undefined {
+  return events.hasSubscribers ? publishing(REGISTRIES, own) : own;
+}
+
+function publishing<Event extends ClientEvent>(
+  cluster: string,
+  own: ((event: Event) => void) | undefined,
+): (event: Event) => void {
   return (clientEvent) => {
     own?.(clientEvent);
     events.publish({ cluster, atMicros: Number(hrtime.bigint() / 1000n), clientEvent });

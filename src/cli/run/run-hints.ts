@@ -4,7 +4,7 @@ import { type HintFindings, Hints } from '../../broker/core/hints/hints.ts';
 import { causeLines, possibleCauses } from '../../broker/core/hints/possible-causes.ts';
 import type { Advice } from '../../broker/core/why/finding.ts';
 import type { ClusterFacts } from '../../broker/core/why/node-facts.ts';
-import type { PublishedEvent } from '../../broker/runtime/client-event-channel.ts';
+import { type PublishedEvent, REGISTRIES } from '../../broker/runtime/client-event-channel.ts';
 import type { RunOptions } from './run-broker.ts';
 
 /** The events of several processes may overtake each other, so at least this many wait to be sorted. */
@@ -22,6 +22,7 @@ export class RunHints {
   private readonly includesAudit: boolean;
   private readonly waiting: PublishedEvent[] = [];
   private readonly byCluster: RecentItems<Hints> = new RecentItems(CLUSTERS_MAX);
+  private readonly ofRegistries: Hints = new Hints();
   private earlier: HintFindings = new Hints().findings(null);
 
   constructor({ options, source, audit }: Pick<RunOptions, 'options' | 'source' | 'audit'>) {
@@ -60,12 +61,18 @@ export class RunHints {
 
   private findings(facts: ClusterFacts | null): HintFindings {
     this.apply(this.waiting.length);
-    return [...this.byCluster.values()].map((it) => it.findings(facts)).reduce(merge, this.earlier);
+    const ofClusters = [...this.byCluster.values()].map((it) => it.findings(facts));
+    const { registryRefusals } = this.ofRegistries.findings(null);
+    return { ...ofClusters.reduce(merge, this.earlier), registryRefusals };
   }
 
   private apply(count: number): void {
     this.waiting.sort((a, b) => a.atMicros - b.atMicros);
     for (const { cluster, clientEvent } of this.waiting.splice(0, count)) {
+      if (cluster === REGISTRIES) {
+        this.ofRegistries.add(clientEvent);
+        continue;
+      }
       const hints = this.byCluster.find(cluster) ?? new Hints();
       const evicted = this.byCluster.put(cluster, hints);
       if (evicted !== undefined) this.earlier = merge(this.earlier, evicted.findings(null));

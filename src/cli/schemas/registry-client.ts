@@ -1,6 +1,7 @@
 /** Creates the schema registry client for a command. */
 
 import { readUserPem } from '../../platform/files/user-file.ts';
+import { COMMAND_CLIENT_ID } from '../../protocol/client-kind.ts';
 import { RegistryClient } from '../../schema/registry-client.ts';
 import {
   askForServices,
@@ -46,6 +47,7 @@ export function registryOf(
     url: httpUrl(registry),
     login: user === undefined ? undefined : parseUser(user, process.env),
     timeoutMs,
+    userAgent: COMMAND_CLIENT_ID,
     loginHint: 'specify --user',
     ca: tlsCa === undefined ? undefined : readUserPem(tlsCa),
   });

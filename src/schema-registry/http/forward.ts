@@ -6,7 +6,7 @@ import { type BufferedResponse, sendHttpRequest } from '../../http/http-request.
 import { RegistryError } from '../../schema/core/registry/registry-error.ts';
 
 /** Marks a forwarded request, so that it is not forwarded again. Confluent's registries use the same header. */
-const FORWARDED_HEADER = 'x-forward';
+export const FORWARDED_HEADER = 'x-forward';
 const KEPT_HEADERS: readonly string[] = ['content-type', 'accept', 'authorization'];
 
 /**

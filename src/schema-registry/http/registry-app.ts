@@ -13,11 +13,13 @@ import {
   sendError,
 } from '../../http/service-app.ts';
 import type { ApiSettings } from '../../http/service-server.ts';
+import type { RegistryEventListener } from '../../protocol/libraries/registry-events.ts';
 import { RegistryError } from '../../schema/core/registry/registry-error.ts';
 import { resolveContextPath } from './context-path.ts';
 import { forward } from './forward.ts';
 import { chooseResponseType } from './media-types.ts';
 import { openApi } from './open-api.ts';
+import { watchRefusals } from './refusal-watch.ts';
 import type { RegistryPort } from './registry-port.ts';
 import { parseJsonBodies } from './request-body.ts';
 import { RawBody, type ReadRoute, type RouteHandler, type WriteRoute } from './routes.ts';
@@ -37,6 +39,8 @@ export type RegistryAppOptions = ApiSettings & {
    * Authorizes a write request, and rejects if the caller may not make the change. Default: all changes are allowed.
    */
   readonly authorizeChange?: ((request: Request) => Promise<void>) | undefined;
+  /** Receives the refusals of clients' requests. Default: they are not watched. */
+  readonly onEvent?: RegistryEventListener | undefined;
 };
 
 const READS: readonly ReadRoute[] = [
@@ -62,6 +66,7 @@ export function newRegistryApp(
   parseJsonBodies(app, registry);
   warnOfUnknownFields(app, logger);
   handleErrors(app, logger);
+  if (options.onEvent !== undefined) watchRefusals(app, registry, options.onEvent);
   const respond: typeof send = (request, reply, body) =>
     send(request, reply, options.omitsGuids ? withoutGuids(body) : body);
   for (const { method, path, handle: answer } of READS) {

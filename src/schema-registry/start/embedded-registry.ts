@@ -1,8 +1,10 @@
 /** The schema registry in the broker's process. */
+
 import { UserError } from '../../base/user-error.ts';
 import type { Login } from '../../client/caller-authorization.ts';
 import { serviceUrl } from '../../http/lazy-server.ts';
 import { REGISTRY_CLIENT_ID } from '../../protocol/client-kind.ts';
+import type { RegistryEventListener } from '../../protocol/libraries/registry-events.ts';
 import {
   callerAccess,
   chooseClientListener,
@@ -18,11 +20,15 @@ import {
   REGISTRY_SERVICE,
   type RegistryBehavior,
   type RegistrySettings,
+  registryHost,
   registrySettings,
 } from './registry-settings.ts';
 import type { SchemaRegistry } from './standalone-registry.ts';
 
 const ACLS_CONFIG = 'odradek.schema.registry.acls';
+
+/** How a test watches the registry's requests. */
+export type RegistryPorts = { readonly onEvent?: RegistryEventListener | undefined };
 
 /**
  * Starts the schema registry in the broker's process. The registry reads and writes `_schemas` under its own identity:
@@ -30,11 +36,11 @@ const ACLS_CONFIG = 'odradek.schema.registry.acls';
  * use the registry's identity for any other topic.
  */
 export async function startEmbeddedRegistry(
-  options: EmbeddedOptions,
+  options: EmbeddedOptions & RegistryPorts,
   login: Login | null,
   behavior: RegistryBehavior = {},
 ): Promise<SchemaRegistry & { unref(): void }> {
-  const { broker, logger } = options;
+  const { broker, logger, onEvent } = options;
   const { config } = broker;
   const store = ownConnection(
     broker,
@@ -64,9 +70,10 @@ export async function startEmbeddedRegistry(
       ca: options.certificate?.ca,
       initTimeoutMs: 0,
       joinsElectionAtStartup: false,
+      reportsRefusals: onEvent !== undefined,
     });
   const { host, port, unref, close } = await startEmbeddedService(
-    { ...REGISTRY_SERVICE, settings },
+    { ...REGISTRY_SERVICE, settings, calls: registryHost(onEvent) },
     options,
   );
   return { url: serviceUrl(host, port, Boolean(options.certificate)), unref, close };

@@ -8,29 +8,34 @@ import { BrokerPasswordVerifier } from '../../client/broker-password-verifier.ts
 import { withRetries } from '../../client/retries.ts';
 import { REGISTRY_CALLERS_CLIENT_ID } from '../../protocol/client-kind.ts';
 import { isAnyHost } from '../../protocol/config/endpoints.ts';
+import type { RegistryEventListener } from '../../protocol/libraries/registry-events.ts';
 import { authorizeChange } from '../http/authorization.ts';
-import { newRegistryApp } from '../http/registry-app.ts';
+import { newRegistryApp, type RegistryAppOptions } from '../http/registry-app.ts';
 import { RegistryNode } from '../registry-node.ts';
-import type { RegistrySettings } from './registry-settings.ts';
+import type { RegistryHost, RegistrySettings } from './registry-settings.ts';
 
 /** Opens the registry, and resolves when it has read all existing schemas. It waits `initTimeoutMs` for unavailable brokers. */
 export function openRegistryService(
   settings: RegistrySettings,
   logger: BrokerLogger,
+  host?: RegistryHost,
 ): Promise<FastifyInstance> {
+  const onEvent: RegistryEventListener | undefined = settings.reportsRefusals
+    ? (event) => void host!.report(event)
+    : undefined;
   let attemptCount = 0;
   const open = (): Promise<FastifyInstance> => {
     if (++attemptCount === 2)
       logger.info('waiting for the brokers', {
         'kafkastore.init.timeout.ms': settings.initTimeoutMs,
       });
-    return openRegistryApp({ ...settings, logger });
+    return openRegistryApp({ ...settings, logger, onEvent });
   };
   return withRetries({ isOpen: true }, open, settings.initTimeoutMs);
 }
 
 async function openRegistryApp(
-  options: RegistrySettings & { readonly logger: BrokerLogger },
+  options: RegistrySettings & Pick<RegistryAppOptions, 'logger' | 'onEvent'>,
 ): Promise<FastifyInstance> {
   const { host, port, advertisedHost, certificate, authorizes = false } = options;
   const address = {

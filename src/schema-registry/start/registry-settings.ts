@@ -1,5 +1,10 @@
 /** What a schema registry is opened with, wherever it runs. This file loads none of the registry's code. */
+
 import type { ApiSettings } from '../../http/service-server.ts';
+import type {
+  RegistryEvent,
+  RegistryEventListener,
+} from '../../protocol/libraries/registry-events.ts';
 import type { HttpService, ServiceSite } from '../../services/service-site.ts';
 import type { RegistryAppOptions } from '../http/registry-app.ts';
 import type { StoreSettings } from '../registry-node.ts';
@@ -23,9 +28,18 @@ export type RegistrySite = ServiceSite &
     readonly authorizes?: boolean | undefined;
     /** Whether the registry joins the leader election at startup, instead of at its first write. */
     readonly joinsElectionAtStartup: boolean;
+    /** Whether the registry reports its refusals to its `RegistryHost`. Default: false. */
+    readonly reportsRefusals?: boolean;
   };
 
 export type RegistrySettings = StoreSettings & RegistrySite;
+
+/** What the registry's thread may call in the broker's thread. */
+export type RegistryHost = { readonly report: (event: RegistryEvent) => Promise<void> };
+
+export function registryHost(onEvent: RegistryEventListener | undefined): RegistryHost {
+  return { report: async (event) => onEvent?.(event) };
+}
 
 export function registrySettings(behavior: RegistryBehavior, site: RegistrySite): RegistrySettings {
   return { ...behavior, ...site, initTimeoutMs: behavior.initTimeoutMs ?? site.initTimeoutMs };

@@ -11,6 +11,9 @@ export type ServiceName =
   | 'schema-registry'
   | 'testing';
 
+/** Functions that a service may call. They run in the broker's thread, so they must be quick. */
+export type HostCalls = { readonly [name: string]: (...args: never[]) => Promise<unknown> };
+
 export type WorkerData = { readonly name: ServiceName; readonly settings: unknown };
 
 /** A message that streams the request or response body of one HTTP exchange between the two threads. */

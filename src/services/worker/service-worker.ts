@@ -14,7 +14,14 @@ import type { BrokerLogger } from '../../base/logger.ts';
 import { UserError } from '../../base/user-error.ts';
 import type { HttpApp } from '../../http/lazy-server.ts';
 import { clearTimeout, nowMs, setTimeout } from '../../platform/real-time.ts';
-import type { FromWorker, Post, RunnerFailure, ServiceName, ToWorker } from './messages.ts';
+import type {
+  FromWorker,
+  HostCalls,
+  Post,
+  RunnerFailure,
+  ServiceName,
+  ToWorker,
+} from './messages.ts';
 import { deliver, type Exchange, PortReader, PortWriter } from './port-streams.ts';
 import type { Runner, startServiceThread } from './service-thread.ts';
 import { acquireServiceThread, preloadServiceThread } from './thread-reuse.ts';
@@ -25,8 +32,7 @@ export type ServiceWorkerOptions<Settings> = {
   readonly name: ServiceName;
   /** The first argument of the service's open function. It must be structured-cloneable. */
   readonly settings: Settings;
-  /** Functions that the service may call. They run in the broker's thread, so they must be quick. */
-  readonly host?: { readonly [name: string]: (...args: never[]) => Promise<unknown> };
+  readonly host?: HostCalls | undefined;
   /**
    * Returns a number that changes when the service's state is outdated. The service's app is then reopened before the
    * next request.

@@ -1,3 +1,4 @@
+import { registryEventListener } from '../../broker/runtime/client-event-channel.ts';
 import { startEmbeddedRegistry } from '../../schema-registry/start/embedded-registry.ts';
 import {
   readRegistryBehavior,
@@ -21,11 +22,12 @@ export function prepareRegistry({
     host,
     port,
     variables: properties.appliedVariables(),
-    async start({ embedding, login, restoreCount, warn }) {
+    async start({ embedding, login, registryPorts, restoreCount, warn }) {
       if (!embedding.certificate) rejectIgnoredHttps(properties);
       for (const warning of properties.embeddedWarnings(host !== undefined)) warn(warning);
       const options = {
         ...embedding,
+        onEvent: registryEventListener(registryPorts.onEvent),
         epoch: restoreCount,
         host,
         otherHosts,

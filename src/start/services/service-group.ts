@@ -1,6 +1,11 @@
 /** The services that are running beside the nodes of one launch. The code of a service loads only if it is asked for. */
 import type { EmbeddedConnect } from '../../connect/start/embedded-connect.ts';
-import type { PreparedService, RunningService, ServiceSpec } from './service-spec.ts';
+import type {
+  PreparedService,
+  RunningService,
+  ServiceContext,
+  ServiceSpec,
+} from './service-spec.ts';
 
 /** The URL of the first service of each kind. A service that is not running is absent. */
 export type ServiceUrls = { readonly [Kind in ServiceSpec['kind'] as `${Kind}Url`]?: string };
@@ -18,6 +23,8 @@ export async function prepareService(spec: ServiceSpec): Promise<PreparedService
 
 export class ServiceGroup {
   private readonly services: Set<RunningService> = new Set();
+  /** Nodes with test controls set this before a schema registry starts. */
+  registryPorts: ServiceContext['registryPorts'] = {};
 
   /** In the order in which they started. */
   get running(): RunningService[] {

@@ -2,6 +2,7 @@
 import type { Login } from '../../client/caller-authorization.ts';
 import type { EmbeddedConnect } from '../../connect/start/embedded-connect.ts';
 import type { Environment } from '../../platform/config/config-sources.ts';
+import type { RegistryPorts } from '../../schema-registry/start/embedded-registry.ts';
 import type { EmbeddedOptions } from '../../services/embedded-service.ts';
 
 export type ServiceSpec = RegistrySpec | RestSpec | ConnectSpec;
@@ -45,6 +46,7 @@ export type ServiceContext = {
   /** The user as which the service connects under its own identity. */
   readonly login: Login | null;
   readonly registryUrl: string | undefined;
+  readonly registryPorts: RegistryPorts;
   /** Returns how many snapshots the brokers have restored. */
   restoreCount(): number;
   warn(text: string): void;

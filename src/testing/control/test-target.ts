@@ -65,6 +65,7 @@ export function newTestTarget(
   { view, ...controls }: Controls & { view(): ReachableProcess },
 ): TestTarget {
   controls.faults.causes.processes = controls.running;
+  services.registryPorts = { onEvent: (event) => controls.faults.causes.add(event) };
   // A broker with a data directory refuses snapshots, and a refusal must not restart the connectors.
   const withoutConnect = <Result>(work: () => Promise<Result>): Promise<Result> =>
     controls.running().every(({ config }) => config.boolean('odradek.memory'))

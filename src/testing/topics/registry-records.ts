@@ -12,6 +12,7 @@ import { topicSubject } from '../../schema/core/subject-strategy.ts';
 import { RegistryClient, type RegistryClientOptions } from '../../schema/registry-client.ts';
 import { isSubjectMissing, RegistryResponseError } from '../../schema/schema-source.ts';
 import { Serde } from '../../schema/serde.ts';
+import { CLIENT_ID } from '../client-id.ts';
 import type { NewRecord } from './record-types.ts';
 import { checkIsRecord, type DecodedPart } from './records.ts';
 import type { TestSchema } from './topic-types.ts';
@@ -34,7 +35,11 @@ export class RegistryRecords {
 
   constructor(address: RegistryAddress) {
     this.serde = new Serde(
-      new RegistryClient({ ...address, loginHint: 'start the broker with a user' }),
+      new RegistryClient({
+        ...address,
+        loginHint: 'start the broker with a user',
+        userAgent: CLIENT_ID,
+      }),
     );
   }
 

@@ -127,6 +127,20 @@ describe('with several brokers', () => {
   });
 });
 
+it.each([[[]], [['--brokers', '2']]])(
+  "prints the schema registry's refusal, with %j",
+  async (options) => {
+    const path = '/subjects/orders-value/versions/latest';
+    const script = `fetch(process.env.SCHEMA_REGISTRY_URL + '${path}').then(() => process.exit(1))`;
+    const words = ['run', '--schema-registry', ...options, '--', process.execPath, '-e', script];
+    const program = new Odradek(words, { cwd, stdio: 'pipe' });
+    await once(program.child, 'close');
+    expect(program.output).toContain(
+      `${FAILED}\n  a client requested subject orders-value, which the schema registry did not have`,
+    );
+  },
+);
+
 it('prints the lines for a Compose stack, and its startup warnings only once', async () => {
   const port = await freePort();
   const file = join(cwd, 'compose.yaml');

@@ -2,8 +2,10 @@
  * What a broker reports about its clients, so that `Hints` can explain the result of a test. Events are plain JSON, because
  * they cross process boundaries. A broker reports only changes, and nothing for a steady stream of records.
  */
+
 import type { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { ClientLibrary } from '../../../protocol/libraries/known-clients.ts';
+import type { RegistryEvent } from '../../../protocol/libraries/registry-events.ts';
 
 export type Sender = {
   readonly clientId: string;
@@ -142,6 +144,7 @@ export type ClientEvent =
   | WrittenEvent
   | WriterClosedEvent
   | ConsumerEvent
+  | RegistryEvent
   /** A client has asked to create or to delete topics. */
   | { readonly kind: 'createTopics'; readonly topics: readonly string[] }
   | { readonly kind: 'deleteTopics'; readonly topics: readonly string[] }

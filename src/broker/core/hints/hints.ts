@@ -1,5 +1,6 @@
 /** Derives from the client events of one cluster where a test's result may not be what it seems. Its memory is bounded. */
 import { unreachable } from '../../../base/assert.ts';
+import type { RegistryRefusal } from '../../../protocol/libraries/registry-events.ts';
 import type { ClusterFacts } from '../why/node-facts.ts';
 import type {
   ClientEvent,
@@ -12,6 +13,7 @@ import { LastErrors, type ListedError } from './last-errors.ts';
 import { LateMembers } from './late-members.ts';
 import { MisspelledTopics, type Misspelling } from './misspelled-topics.ts';
 import { ReceivedRecords } from './received-records.ts';
+import { RegistryRefusals } from './registry-refusals.ts';
 import { type Skip, SkippedRecords } from './skipped-records.ts';
 import { type UncommittedRecord, UncommittedRecords } from './uncommitted-records.ts';
 
@@ -25,11 +27,13 @@ export type HintFindings = {
   readonly lateMembers: readonly LateMemberEvent[];
   readonly misspellings: readonly Misspelling[];
   readonly uncommitted: readonly UncommittedRecord[];
+  readonly registryRefusals: readonly RegistryRefusal[];
   readonly deletedTopics: ReadonlySet<string>;
   likelyTopicOf(missingTopic: string): string | null;
 };
 
 export class Hints {
+  private readonly registry: RegistryRefusals = new RegistryRefusals();
   private readonly errors: LastErrors = new LastErrors();
   private readonly received: ReceivedRecords = new ReceivedRecords();
   private readonly skips: SkippedRecords = new SkippedRecords(this.received);
@@ -50,6 +54,10 @@ export class Hints {
         return;
       case 'closed':
         errors.onClosed(event.connection, event.afterMs);
+        return;
+      case 'registryRefusal':
+      case 'registryContinued':
+        this.registry.add(event);
         return;
       case 'createTopics':
         typos.onIntended(event.topics);
@@ -83,6 +91,7 @@ export class Hints {
       lateMembers: this.lateMembers.list(),
       misspellings: this.typos.list(this.received.unreadTopics(topics)),
       uncommitted: this.uncommitted.list(facts),
+      registryRefusals: this.registry.list(),
       deletedTopics: this.errors.listDeletedTopics(),
       likelyTopicOf,
     };
@@ -90,6 +99,7 @@ export class Hints {
 
   /** Forgets the causes of earlier failures. */
   clearFindings(): void {
+    this.registry.clear();
     const { errors, skips, typos, uncommitted, lateMembers } = this;
     for (const it of [errors, skips, typos, uncommitted, lateMembers]) it.clear();
   }

@@ -26,6 +26,7 @@ import {
 } from './hint-findings.ts';
 import type { HintFindings, LastResponse } from './hints.ts';
 import { missingTopicOf } from './misspelled-topics.ts';
+import { registryFinding, registryProblemOf } from './registry-refusals.ts';
 import type { Skip } from './skipped-records.ts';
 
 /** The number of findings that a report lists. */
@@ -126,6 +127,9 @@ export function possibleCauses(evidence: Evidence): PossibleCause[] {
     ...reasons.flatMap((it) => causeOfReason(it, hints, isMissing) ?? []),
     ...hints.lateMembers.map((it) => causeOf(lateMemberFinding(it), Rank.TIMING)),
     ...hints.errors.map((it) => causeOfError(it, rankOfError(it, hints), reasons, isMissing)),
+    ...hints.registryRefusals.map((it) =>
+      causeOf(registryFinding(it), Rank.ERROR, registryProblemOf(it)),
+    ),
     ...hints.skips.map((it) => causeOf(skipFinding(withOwnGroups(it, name)), rankOfSkip(it))),
     ...hints.uncommitted.flatMap((it) => {
       const finding = uncommittedFinding(it);

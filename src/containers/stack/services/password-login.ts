@@ -58,11 +58,15 @@ export function takePasswordLogin(
   };
 }
 
-export function requireLogin(app: HttpApp, login: PasswordLogin): HttpApp {
+/** Receives the status of a request that the login has refused, or null for any other. */
+export type LoginListener = (request: IncomingMessage, status: 401 | 403 | null) => void;
+
+export function requireLogin(app: HttpApp, login: PasswordLogin, onLogin?: LoginListener): HttpApp {
   return {
     close: () => app.close(),
     routing(request, response) {
       const status = findRefusal(request, login);
+      onLogin?.(request, status);
       if (status === null) return app.routing(request, response);
       if (status === 401) response.setHeader('www-authenticate', `basic realm="${login.realm}"`);
       response

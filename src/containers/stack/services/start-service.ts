@@ -3,27 +3,36 @@
  * credentials, in a thread that has the container's network. Its own callers need no Kafka user.
  */
 import type { BrokerLogger } from '../../../base/logger.ts';
+import { registryEventListener } from '../../../broker/runtime/client-event-channel.ts';
 import { readStandaloneConnect } from '../../../connect/start/connect-properties.ts';
 import { connectOptions, startConnectServer } from '../../../connect/start/connect-server.ts';
 import { errorBody, listenAsService, type ServerSettings } from '../../../http/service-server.ts';
 import { LazyPinoLogger } from '../../../platform/process/pino-logger.ts';
 import { readStandaloneRest } from '../../../rest/start/rest-properties.ts';
 import { REST_SERVICE, restSettings } from '../../../rest/start/rest-settings.ts';
+import { loginListener } from '../../../schema-registry/start/login-listener.ts';
 import { readStandaloneRegistry } from '../../../schema-registry/start/registry-properties.ts';
 import {
   REGISTRY_SERVICE,
+  registryHost,
   registrySettings,
 } from '../../../schema-registry/start/registry-settings.ts';
 import type { HttpService, ServiceSite } from '../../../services/service-site.ts';
 import type { StandaloneSettings } from '../../../services/settings/server-properties.ts';
 import type { ServiceSources } from '../../../services/settings/service-properties.ts';
+import type { HostCalls } from '../../../services/worker/messages.ts';
 import { ServiceWorker } from '../../../services/worker/service-worker.ts';
 import { type ServiceKind, splitReference } from '../../image/images.ts';
 import { serviceReadyLines } from '../../image/ready-log-lines.ts';
 import { runtimeVariables } from '../../runtime-variables.ts';
 import type { ServerCall } from '../../shell/machine.ts';
 import { PEER_TIMEOUT_MS, type Server, type ServerContext } from '../server.ts';
-import { type PasswordLogin, requireLogin, takePasswordLogin } from './password-login.ts';
+import {
+  type LoginListener,
+  type PasswordLogin,
+  requireLogin,
+  takePasswordLogin,
+} from './password-login.ts';
 import { confineVariables, javaOptionsOf, PREFIXES, reachBrokers } from './service-settings.ts';
 
 /** What a service gets from its container. */
@@ -36,6 +45,10 @@ type Surroundings = {
   readonly imageTag: string;
   /** Aborted when the container stops. */
   readonly signal: AbortSignal;
+};
+type WatchedService = HttpService & {
+  readonly calls?: HostCalls;
+  readonly onLogin?: LoginListener | undefined;
 };
 type Running = { readonly url: string; close(): Promise<void> };
 /** A service whose settings have been read. */
@@ -96,8 +109,11 @@ function prepareRegistry(sources: ServiceSources): Prepared {
   const { behavior, ...read } = readStandaloneRegistry(sources);
   const start = (it: Surroundings): Promise<Running> => {
     const omitsGuids = /^[3-7]\b/.test(it.imageTag);
-    const site = { ...it.site, omitsGuids, joinsElectionAtStartup: true };
-    return startThread(REGISTRY_SERVICE, registrySettings(behavior, site), it);
+    const onEvent = registryEventListener();
+    const reportsRefusals = onEvent !== undefined;
+    const site = { ...it.site, omitsGuids, joinsElectionAtStartup: true, reportsRefusals };
+    const watch = { calls: registryHost(onEvent), onLogin: onEvent && loginListener(onEvent) };
+    return startThread({ ...REGISTRY_SERVICE, ...watch }, registrySettings(behavior, site), it);
   };
   return { ...read, title: 'a schema registry', initTimeoutMs: behavior.initTimeoutMs, start };
 }
@@ -130,18 +146,19 @@ function prepareConnect(sources: ServiceSources): Prepared {
 }
 
 async function startThread(
-  { name, title, limits }: HttpService,
+  { name, title, limits, calls, onLogin }: WatchedService,
   settings: ServerSettings,
   { logger, passwordLogin, signal }: Surroundings,
 ): Promise<Running> {
   const worker = new ServiceWorker({
     name,
     settings,
+    host: calls,
     logger,
     errorBody,
     closeTimeoutMs: CLOSE_TIMEOUT_MS,
   });
-  const app = passwordLogin === null ? worker : requireLogin(worker, passwordLogin);
+  const app = passwordLogin === null ? worker : requireLogin(worker, passwordLogin, onLogin);
   const server = await listenAsService(title, { ...settings, port: 0 }, limits, async () => app);
   // A registry that waits for its brokers must not hold up the container's stop.
   const interrupt = (): void => void worker.close();

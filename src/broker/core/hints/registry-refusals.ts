@@ -1,0 +1,81 @@
+/** Keeps the refusals of a schema registry that no later request has overtaken, and turns them into findings. */
+import { RecentItems } from '../../../base/collections/recent-items.ts';
+import {
+  REGISTRY_REFUSALS_MAX,
+  type RegistryEvent,
+  type RegistryRefusal,
+  type RegistryRequest,
+} from '../../../protocol/libraries/registry-events.ts';
+import { didYouMean, type Finding } from '../why/finding.ts';
+import { formatName } from '../why/formatting.ts';
+import { keyOf } from './client-events.ts';
+
+/** The error codes of Confluent Schema Registry. */
+const SUBJECT_NOT_FOUND = 40401;
+const VERSION_NOT_FOUND = 40402;
+const SCHEMA_NOT_FOUND = 40403;
+
+export class RegistryRefusals {
+  private readonly byKey: RecentItems<RegistryRefusal> = new RecentItems(REGISTRY_REFUSALS_MAX);
+
+  add(event: RegistryEvent): void {
+    if (event.kind === 'registryRefusal') this.byKey.put(event.key, event);
+    else this.byKey.delete(event.key);
+  }
+
+  clear(): void {
+    this.byKey.clear();
+  }
+
+  /** Returns the refusals, oldest first. */
+  list(): RegistryRefusal[] {
+    return [...this.byKey.values()];
+  }
+}
+
+/** The topic is the one that TopicNameStrategy implies. Another strategy leaves the subject, which may contain a test's name. */
+export function registryFinding(refusal: RegistryRefusal): Finding {
+  const subject = refusal.likelySubject ?? refusal.request?.subject;
+  const topic = subject?.replace(/^:\.[^:]*:|-(?:key|value)$/g, '');
+  return { cause: 'registryRefusal', sentence: sentenceOf(refusal), ...(topic && { topic }) };
+}
+
+/** Identifies the problem. A user's failed logins are one, and so are the unknown ids in a topic's records. */
+export function registryProblemOf({ key, request, user, errorCode }: RegistryRefusal): string {
+  if (user !== undefined) return keyOf('registryLogin', user ?? '');
+  if (request?.operation !== 'byId') return keyOf('registry', key);
+  return keyOf('registryId', request.subject ?? '', errorCode);
+}
+
+function sentenceOf(refusal: RegistryRefusal): string {
+  const { request, user, status, errorCode, message, likelySubject } = refusal;
+  if (user !== undefined || request === null) return loginText(user ?? null, status);
+  const missing = (what: string): string =>
+    `a client requested ${what}, which the schema registry did not have`;
+  const subject = `subject ${formatName(request.subject ?? '')}`;
+  if (request.operation === 'byId' && errorCode === SCHEMA_NOT_FOUND)
+    return missing(`schema id ${formatName(request.id)}`);
+  if (request.operation === 'lookup') {
+    if (errorCode === SUBJECT_NOT_FOUND)
+      return `${missing(subject)}${likelySubject ? `. ${didYouMean(likelySubject)}` : ': register its schema first'}`;
+    if (errorCode === VERSION_NOT_FOUND)
+      return missing(`version ${formatName(request.version ?? '')} of ${subject}`);
+    if (errorCode === SCHEMA_NOT_FOUND)
+      return `a client looked up a schema that matched no version of ${subject} in the schema registry`;
+  }
+  const reason = message === '' ? '' : `: ${message.replace(/\.$/, '')}`;
+  return `the schema registry refused ${requestText(request)} with HTTP ${status}${reason}`;
+}
+
+function requestText(request: RegistryRequest): string {
+  if (request.operation === 'byId') return `a request for schema id ${formatName(request.id)}`;
+  const what = request.operation === 'register' ? 'a schema for' : 'a lookup in';
+  return `${what} subject ${formatName(request.subject)}`;
+}
+
+function loginText(user: string | null, status: number): string {
+  if (user === null)
+    return 'the schema registry refused a client that sent no user name and password: it requires Basic authentication';
+  const reason = status === 401 ? 'the user name or password is wrong' : 'it has no permitted role';
+  return `the schema registry refused the login of user ${formatName(user)}: ${reason}`;
+}
