@@ -1,7 +1,7 @@
 /** A schema registry and a REST proxy with Basic authentication, whose JAAS file and password file the suite copies in. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { buildProgram } from '../../cli/program-process.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { DockerRun } from './docker-client.ts';
@@ -84,4 +84,20 @@ it.each([
   await expect(network.registry(REGISTRY_VARIABLES, { ...FILES, ...files })).rejects.toThrow(
     reason,
   );
+});
+
+it("a failed run names the registry's refusals, and the logins that have not succeeded since", async () => {
+  const own = await DockerRun.start(join(directory, 'none.sock'));
+  onTestFinished(() => void own.program.child.kill());
+  const containers = new SuiteNetwork(own);
+  await containers.kafka('kafka');
+  const registry = await containers.registry(REGISTRY_VARIABLES, FILES);
+  await containers.logged(registry, /Server started/);
+  for (const login of ['', 'ann:wrong', 'eve:secret', 'bob:wrong', 'ann:secret'])
+    await statusOf(registry, '/subjects/a/versions/1', login);
+  expect((await own.end(3)).split('Possible causes:\n  ')[1]!.trim().split('\n  ')).toEqual([
+    'a client requested subject a, which the schema registry did not have: register its schema first',
+    'the schema registry refused the login of user bob: the user name or password is wrong',
+    'the schema registry refused the login of user eve: it has no permitted role',
+  ]);
 });
