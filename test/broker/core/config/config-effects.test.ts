@@ -44,7 +44,7 @@ const src = fileURLToPath(new URL('../../../../src', import.meta.url));
 const ABOUT_CONFIGS =
   /generated|schema|generator|config\/(config-(cross|definitions|description|effects|listeners|reconf|valid|value)|topic-config)|config-admin|broker-plan|foreign-variables/;
 /** Files that read client properties with the same names as broker configs. */
-const CLIENTS = /^client\//;
+const CLIENTS = /^client\/|librdkafka-properties/;
 
 /** Returns the string literals in the source, and a pattern for each template literal with `.+` for its prefix. */
 function quotedTexts(): { readonly plain: ReadonlySet<string>; readonly patterns: RegExp[] } {
