@@ -7,7 +7,10 @@ import { COMMIT } from '../base/version.ts';
 import { newProgram } from './program.ts';
 
 export async function runCommandLine(words: readonly string[]): Promise<void> {
-  const [name, ...rest] = words;
+  const [first, ...rest] = words;
+  // Only Kafka's tool has this option, and it requires it.
+  const isOfKafka = first === 'dump-log' && rest.some((it) => /^--files(?:=|$)/.test(it));
+  const name = isOfKafka ? 'kafka-dump-log' : first;
   const runOwn = (own: readonly string[]): Promise<unknown> =>
     newProgram(own[0])
       .hook('preAction', (_, command) => useProjectDefaults(command))

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { FileDisk } from '../../../src/broker/runtime/disk/file-disk.ts';
+import { runCommandLine } from '../../../src/cli/command-line.ts';
 import { KAFKA_TOOL_NAMES, runKafkaTool } from '../../../src/cli/kafka-tools/tools.ts';
 import { findToolOfClass } from '../../../src/containers/shell/tool-classes.ts';
 import { goldenDumps, unpackGolden } from '../../broker/log/golden.ts';
@@ -112,6 +113,12 @@ it.each(['org.apache.kafka.tools', 'kafka.tools'])(
     );
   },
 );
+
+it("odradek dump-log takes the options of Kafka's tool with --files", async () => {
+  const words = ['dump-log', '--deep-iteration', '--files', join(root, SEGMENT)];
+  const { stdout } = await runCommand(words, [], runCommandLine);
+  expect(stdout.toString()).toContain('| offset: 0 CreateTime:');
+});
 
 it.each(['kafka.tools.JmxTool', 'com.example.TopicCommand', '-daemon'])(
   'kafka-run-class refuses %s',
