@@ -15,7 +15,7 @@ import { Admin } from '../client/admin/admin.ts';
 import type { Client } from '../client/client.ts';
 import type { Feedback, ProgressLine } from '../platform/feedback.ts';
 import { loadOptionalPackage } from '../platform/optional-package.ts';
-import { checkOrdering } from './mixed-fields.ts';
+import { type Column, checkOrdering } from './mixed-fields.ts';
 import { applyOffsets, findZoned } from './zoned-literals.ts';
 
 export type QueryJob = {
@@ -30,8 +30,7 @@ export type QueryJob = {
 };
 
 export type LoadedTopic = {
-  /** The names of the fields whose values have no common type. */
-  readonly mixedFields: readonly string[];
+  readonly columns: readonly Column[];
   /** Defines the view again, with dates and timestamps as text. Resolves to false if it has none. */
   keepTimesAsText(): Promise<boolean>;
 };
@@ -66,10 +65,12 @@ export async function runQuery(client: Client, query: string, job: QueryJob): Pr
     const statements = SHOW_TABLES.test(query) ? await topicListQuery(client) : query;
     const runner = queryRunner(duckDb, connection, statements, job);
     const loaded: LoadedTopic[] = [];
+    const columns = new Map<string, readonly Column[]>();
     let hasTextTimes = false;
     const load = async (topic: string): Promise<void> => {
       loaded.push(await job.load(connection, topic));
-      await checkOrdering(connection, query, loaded.at(-1)!.mixedFields);
+      columns.set(topic.toLowerCase(), loaded.at(-1)!.columns);
+      await checkOrdering(connection, query, columns);
       if (hasTextTimes) await loaded.at(-1)!.keepTimesAsText();
     };
     const run = (): Promise<void> => withTopics(client, query, runner.run, load);

@@ -1,6 +1,13 @@
 /** Writes the SQL for a topic's view, which reads the file of `RecordFile` and adds the fields of the values. */
 import { quoteName, quoteText } from '../base/text/sql-quoting.ts';
+import type { Column } from './mixed-fields.ts';
 import type { ValueShape } from './value-shape.ts';
+
+type TopicView = {
+  readonly sql: string;
+  readonly columns: readonly Column[];
+  readonly renamed: ReadonlyMap<string, string>;
+};
 
 const RECORD_COLUMNS: readonly (readonly [name: string, expression: string])[] = [
   ['key', 'r.key'],
@@ -12,31 +19,30 @@ const RECORD_COLUMNS: readonly (readonly [name: string, expression: string])[] =
 ];
 
 /**
- * Returns the statement that creates the view, and the columns that had to be renamed. The fields keep their names, so a
+ * Returns the statement that creates the view, its columns, and those that had to be renamed. The fields keep their names, so a
  * later column with the same name, in any case, gets a leading underscore.
  */
-export function topicViewSql(
-  topic: string,
-  path: string,
-  shape: ValueShape,
-): { readonly sql: string; readonly renamed: ReadonlyMap<string, string> } {
+export function topicViewSql(topic: string, path: string, shape: ValueShape): TopicView {
   const fields = [...shape.fields]
     .filter(([name]) => !name.includes('\0'))
     .map(([name, field]) => [name, fieldSql(name, field)] as const);
   const taken = new Set(['']);
   const renamed = new Map<string, string>();
-  const columns = [...fields, ...RECORD_COLUMNS].map(([wanted, expression]) => {
+  const columns = [...fields, ...RECORD_COLUMNS].map(([wanted, expression], at) => {
     let name = wanted;
     while (taken.has(name.toLowerCase())) name = `_${name}`;
     taken.add(name.toLowerCase());
     if (name !== wanted) renamed.set(wanted, name);
-    return `${expression} AS ${quoteName(name)}`;
+    const paths = at < fields.length ? shape.fields.get(wanted)!.mixedPaths() : [];
+    const mixed = paths.map((path) => ({ field: [name, ...path].join('.'), path }));
+    return { name, mixed, sql: `${expression} AS ${quoteName(name)}` };
   });
   // DuckDB takes the path for a glob, and a directory such as `a=b` for a column.
   const glob = quoteText(path.replace(/[*?[]/g, '[$&]'));
   const table = `read_parquet(${glob}, hive_partitioning = false)`;
   return {
-    sql: `CREATE OR REPLACE VIEW ${quoteName(topic)} AS SELECT ${columns.join(', ')} FROM ${table} r`,
+    sql: `CREATE OR REPLACE VIEW ${quoteName(topic)} AS SELECT ${columns.map((it) => it.sql).join(', ')} FROM ${table} r`,
+    columns,
     renamed,
   };
 }

@@ -42,7 +42,7 @@ export async function loadTopic(
   const file = new RecordFile((bytes) => appendTo(path, bytes), reading.encoding);
   await copyRecords(client, topic, file, reading);
   file.finish();
-  const { sql, renamed } = topicViewSql(topic, path, file.shape);
+  const { sql, columns, renamed } = topicViewSql(topic, path, file.shape);
   await connection.run(sql);
   const renames = Array.from(
     renamed,
@@ -51,7 +51,7 @@ export async function loadTopic(
   for (const note of [...file.notes(reading.schemas !== null), ...renames])
     printNote(`${topic}: ${printableText(note)}`);
   return {
-    mixedFields: file.shape.mixedPaths().map((it) => it.at(-1)!),
+    columns,
     keepTimesAsText: async () => {
       const hasTimes = file.shape.keepTimesAsText();
       if (hasTimes) await connection.run(topicViewSql(topic, path, file.shape).sql);
