@@ -35,6 +35,11 @@ export class SchemaCatalog {
     return this.usesById.has(id);
   }
 
+  /** Returns the ids of `subject`, in any context. */
+  idsOf(subject: string): number[] {
+    return [...this.usesById.keys()].filter((id) => this.useOf(id, subject) !== undefined);
+  }
+
   /** Returns the version of `subject`, in any context, that has the id. */
   useOf(id: number, subject: string): SchemaVersion | undefined {
     return this.usesById.get(id)?.find((it) => parseSubject(it.subject).subject === subject);

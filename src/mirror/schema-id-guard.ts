@@ -15,6 +15,7 @@ import { decodes, type SchemaCatalog } from './schema-catalog.ts';
 
 /** The source's catalog is empty if its registry is unknown. */
 type Catalogs = readonly [source: SchemaCatalog, target: SchemaCatalog];
+type CatalogLoaders = Record<'source' | 'target', () => Promise<SchemaCatalog>>;
 
 /** What the keys or the values of one topic have shown so far. */
 type Evidence = {
@@ -31,17 +32,18 @@ const ID_MAX = 2 ** 24;
 const NUMBER_SIZES: readonly number[] = [8, 16];
 
 export class SchemaIdGuard {
-  private readonly loadCatalogs: () => Promise<Catalogs>;
+  private readonly loaders: CatalogLoaders;
   private readonly rewritesIds: boolean;
   private readonly byTopic: Map<string, Record<RecordPart, Evidence>> = new Map();
+  private source: SchemaCatalog | null = null;
   private catalogs: Catalogs | null = null;
 
   /**
-   * @param loadCatalogs Is called for the first bytes that begin like an id.
+   * @param loaders The target's is called only if the topic may have schemas.
    * @param rewritesIds Whether the guard checks only the bytes that `--from-registry` has left unchanged.
    */
-  constructor(loadCatalogs: () => Promise<Catalogs>, rewritesIds: boolean) {
-    this.loadCatalogs = loadCatalogs;
+  constructor(loaders: CatalogLoaders, rewritesIds: boolean) {
+    this.loaders = loaders;
     this.rewritesIds = rewritesIds;
   }
 
@@ -68,13 +70,30 @@ export class SchemaIdGuard {
     return id === null ? undefined : this.judge(record, part, id);
   }
 
+  /** Returns whether the source's registry has an id for the topic that does not mean the same schema in the target's. */
+  async expectsConflict(topic: string): Promise<boolean> {
+    this.source ??= await this.loaders.source();
+    for (const subject of [topicSubject(topic, 'key'), topicSubject(topic, 'value')]) {
+      for (const id of this.source.idsOf(subject)) {
+        const [source, target] = await this.loadCatalogs();
+        if (!areEqual(await source.find(id, subject), await target.find(id, subject))) return true;
+      }
+    }
+    return false;
+  }
+
+  private async loadCatalogs(): Promise<Catalogs> {
+    this.source ??= await this.loaders.source();
+    this.catalogs ??= [this.source, await this.loaders.target()];
+    return this.catalogs;
+  }
+
   private async judge(record: FetchedRecord, part: RecordPart, id: number): Promise<void> {
-    this.catalogs ??= await this.loadCatalogs();
-    const [source, target] = this.catalogs;
+    const [source, target] = await this.loadCatalogs();
     const subject = topicSubject(record.topic, part);
     const [original, own] = [await source.find(id, subject), await target.find(id, subject)];
     const evidence = this.evidenceOf(record.topic)[part];
-    if (original !== null && own !== null && areEqual(original, own)) {
+    if (areEqual(original, own)) {
       evidence.sharedIds.add(id);
       return;
     }
@@ -113,7 +132,8 @@ export class SchemaIdGuard {
   }
 }
 
-function areEqual(a: RegisteredSchema, b: RegisteredSchema): boolean {
+function areEqual(a: RegisteredSchema | null, b: RegisteredSchema | null): boolean {
+  if (a === null || b === null) return false;
   return (
     a.type === b.type &&
     a.stored.schema === b.stored.schema &&

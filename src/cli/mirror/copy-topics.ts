@@ -142,12 +142,11 @@ async function newIdGuard(
 ): Promise<SchemaIdGuard | null> {
   const registry = given?.target ?? (await findKnownRegistry(options));
   if (registry === null && !(await hasSchemasTopic(target))) return null;
-  const loadCatalogs = () =>
-    Promise.all([
-      given === null ? readCatalog(source) : listCatalog(given.source),
-      registry === null ? readCatalog(target) : listCatalog(registry),
-    ]);
-  return new SchemaIdGuard(loadCatalogs, given !== null);
+  const loaders = {
+    source: () => (given === null ? readCatalog(source) : listCatalog(given.source)),
+    target: () => (registry === null ? readCatalog(target) : listCatalog(registry)),
+  };
+  return new SchemaIdGuard(loaders, given !== null);
 }
 
 /**

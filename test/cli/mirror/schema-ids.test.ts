@@ -89,10 +89,28 @@ it('refuses an id that the target has yet to assign, also far into a partition',
   await write(source, 'orders', SEVEN_BYTES);
   await expect(mirror(source, target, 'orders')).rejects.toThrow(REFUSAL);
   await registryOf({ registry: target.url }).register('stock-value', STOCK);
-  await write(source, 'migrated', ...Array(500).fill(Buffer.from('{}')), SEVEN_BYTES);
+  const plain = Array(500).fill(Buffer.from('{}'));
+  await write(source, 'migrated', ...plain, SEVEN_BYTES);
+  await expect(mirror(source, target, 'migrated')).rejects.toThrow(
+    /^offset 500 of migrated-0 has schema id 1/,
+  );
+  expect(await topicsOf(target)).not.toContain('migrated');
+  await write(source, 'migrated', ...plain);
   await expect(mirror(source, target, 'migrated')).rejects.toThrow(
     /^the copy of migrated is incomplete: offset 500 of migrated-0 has schema id 1/,
   );
+});
+
+it("refuses before it writes if the source's registry has another schema for the topic", async () => {
+  const source = await startCluster('embedded', ORDER);
+  const target = await startCluster('embedded');
+  await registryOf({ registry: target.url }).register('stock-value', STOCK);
+  const plain = Array(500).fill(Buffer.from('{}'));
+  await write(source, 'orders', ...plain, SEVEN_BYTES, ...plain);
+  await expect(mirror(source, target, 'orders')).rejects.toThrow(/^offset 500 of orders-0/);
+  expect(await topicsOf(target)).not.toContain('orders');
+  const rewrites = ['orders', '--from-registry', source.url];
+  expect(await mirror(source, target, ...rewrites)).toContain('copied 1001 records');
 });
 
 it('copies binary numbers and hashes in silence', async () => {

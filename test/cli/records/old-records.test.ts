@@ -128,7 +128,8 @@ it("a copy keeps the records that have outlived their source's own retention", a
 
 it('mirror refuses an old record far into a partition', async () => {
   const topic = await newTopic();
-  await expect(mirror(topic, [...Array(500).fill(Date.now()), OLD_MS])).rejects.toThrow(
+  const recent = Array(500).fill(Date.now());
+  await expect(mirror(topic, [...recent, OLD_MS, ...recent])).rejects.toThrow(
     /is incomplete: offset 500 .* --allow-expiry/,
   );
 });
