@@ -14,6 +14,7 @@ import {
   clusterProperties,
 } from '../../protocol/config/redpanda-properties.ts';
 import { ConfigResourceType } from '../../protocol/config/resource-type.ts';
+import type { ConnectionOptions } from '../client-options.ts';
 import { printLine, printNote } from '../output.ts';
 import { useClient } from '../use-client.ts';
 
@@ -25,12 +26,12 @@ const EXIT_CODE_UNHEALTHY = 10;
 /** Asks the admin API if `adminHosts` is given, and otherwise the Kafka API. With `waits`, it asks until all is well. */
 export async function printHealth(
   adminHosts: string | undefined,
-  bootstrapServer: string | undefined,
+  connection: ConnectionOptions,
   waits: boolean,
 ): Promise<void> {
   const ask = (): Promise<HealthOverview> =>
     adminHosts === undefined
-      ? askBroker(bootstrapServer)
+      ? askBroker(connection)
       : askAdmin(adminHosts, 'cluster/health_overview', 'all_nodes');
   const overview = waits ? await askUntilHealthy(ask) : await ask();
   printLine('CLUSTER HEALTH OVERVIEW\n=======================');
@@ -54,8 +55,8 @@ async function askUntilHealthy(ask: () => Promise<HealthOverview>): Promise<Heal
   }
 }
 
-function askBroker(bootstrapServer: string | undefined): Promise<HealthOverview> {
-  return useClient({ bootstrapServer }, async (client) => {
+function askBroker(connection: ConnectionOptions): Promise<HealthOverview> {
+  return useClient(connection, async (client) => {
     const { controllerId } = await client.fetchMetadata([]);
     const brokers = await new Admin(client).cluster.registeredBrokers();
     const down = brokers.filter(({ isFenced }) => isFenced).map(({ nodeId }) => nodeId);
@@ -90,8 +91,8 @@ async function askAdmin<Body>(
   throw new UserError(`cannot reach the admin API at ${failures.join(', ')}`);
 }
 
-export async function printCluster(bootstrapServer: string | undefined): Promise<void> {
-  await useClient({ bootstrapServer }, async (client) => {
+export async function printCluster(connection: ConnectionOptions): Promise<void> {
+  await useClient(connection, async (client) => {
     const { brokers, controllerId, clusterId } = await client.fetchMetadata([]);
     printLine(`CLUSTER\n=======\n${clusterId}\n\nBROKERS\n=======\nID    HOST       PORT`);
     for (const { nodeId, host, port } of brokers) {
@@ -104,14 +105,14 @@ export async function printCluster(bootstrapServer: string | undefined): Promise
 /** Succeeds if the broker already has the value. It asks the admin API if `adminHosts` is given. */
 export async function setProperty(
   adminHosts: string | undefined,
-  bootstrapServer: string | undefined,
+  connection: ConnectionOptions,
   { operands, foreign }: RpkArguments,
 ): Promise<void> {
   if (foreign.includes('-h') || foreign.includes('--help')) return printPropertyUsage();
   if (foreign.length > 0) throw new UserError(`rpk cluster config set has no option ${foreign[0]}`);
   const assignment = parseAssignment(operands);
   const present = await (adminHosts === undefined
-    ? describeProperties(bootstrapServer)
+    ? describeProperties(connection)
     : askAdmin<ClusterProperties>(adminHosts, 'cluster_config', 'auto_create_topics_enabled'));
   const refusal = findPropertyRefusal(assignment, present);
   if (refusal !== null) throw new UserError(`the command ${refusal}`);
@@ -124,8 +125,8 @@ function printPropertyUsage(): void {
   for (const [property, key] of CONFIG_BY_PROPERTY) printLine(`  ${property} (${key})`);
 }
 
-function describeProperties(bootstrapServer: string | undefined): Promise<ClusterProperties> {
-  return useClient({ bootstrapServer }, async (client) => {
+function describeProperties(connection: ConnectionOptions): Promise<ClusterProperties> {
+  return useClient(connection, async (client) => {
     const { brokers } = await client.fetchMetadata([]);
     const resource = { type: ConfigResourceType.BROKER, name: String(brokers[0]?.nodeId ?? '') };
     const { errorCode, errorMessage, configs } = await new Admin(client).configs.describeOne(

@@ -140,10 +140,10 @@ export function parseRpk(args: Words, env: Environment): RpkArguments {
 function takeAddresses(
   words: Words,
   env: Environment,
-): Pick<RpkArguments, 'brokers' | 'admin' | 'ignored' | 'others'> {
+): Pick<RpkArguments, 'brokers' | 'admin' | 'settings' | 'others'> {
   let brokers = env['RPK_BROKERS'] ?? env['REDPANDA_BROKERS'];
   let admin = env['RPK_ADMIN_HOSTS'] ?? env['REDPANDA_API_ADMIN_ADDRS'];
-  const ignored: string[] = [];
+  const settings = new Map<string, string>();
   const others: string[] = [];
   for (let at = 0; at < words.length; at++) {
     const [, option, attached] =
@@ -156,9 +156,9 @@ function takeAddresses(
     const [name = '', address] = option === '-X' ? value.split(/=(.*)/s) : [option, value];
     if (name === '--brokers' || name === 'brokers') brokers = address;
     else if (name === '--api-urls' || name === 'admin.hosts') admin = address;
-    else ignored.push(name);
+    else settings.set(name, address ?? '');
   }
-  return { brokers, admin, ignored, others };
+  return { brokers, admin, settings, others };
 }
 
 /** Parses as Go's pflag does, which also accepts `-p=3` and `--flag=false`. Other options stay as they are. */

@@ -6,9 +6,9 @@ import { type RpkArguments, rpkWord } from '../../containers/shell/tool-syntax.t
 import { collect, connectionOptions } from '../client-command.ts';
 import { findBootstrapServers } from '../client-options.ts';
 import { findProjectBroker, isBrokerAmbiguous, surveyProject } from '../default-broker.ts';
-import { printNote } from '../output.ts';
 import { findUnknownOption } from './missing-options.ts';
 import { namesFile, ownArguments } from './own-options.ts';
+import { connectionWords, securityOf } from './rpk-security.ts';
 import { parseRpk, RPK_COMMANDS } from './rpk-syntax.ts';
 import { isOwnFormat } from './rpk-values.ts';
 
@@ -32,7 +32,7 @@ export async function runRpk(
 ): Promise<void> {
   const args = parseRpk(words, process.env);
   const { brokers, admin, command } = args;
-  for (const name of args.ignored) printNote(ignoredOptionWarning(name));
+  const security = securityOf(args.settings);
   if (command === 'redpanda start') {
     const { startAsRedpanda } = await import('../start/container.ts');
     return startAsRedpanda(args.others.slice(2));
@@ -51,26 +51,25 @@ export async function runRpk(
     named === undefined &&
     ((asksAdmin && isBrokerAmbiguous()) || findProjectBroker() !== undefined);
   const local = isOfProject ? undefined : readLocalBroker()?.bootstrapServer;
-  const bootstrapServer = named ?? local;
+  const connection = { bootstrapServer: named ?? local, ...security };
   if (syntax.own === undefined) {
     const { printCluster, printHealth, setProperty } = await import('./cluster.ts');
-    if (command === 'cluster info') return printCluster(bootstrapServer);
+    if (command === 'cluster info') return printCluster(connection);
     // The container's own broker has an admin port only if `rpk redpanda start` has started it.
     const isOwn = local !== undefined && /^(?:localhost|127\.)/.test(admin ?? '');
     const adminHosts = brokers === undefined && !isOwn ? admin : undefined;
-    if (command === 'cluster config set') return setProperty(adminHosts, bootstrapServer, args);
+    if (command === 'cluster config set') return setProperty(adminHosts, connection, args);
     const waits = args.items.map(rpkWord).includes('--exit-when-healthy');
-    return printHealth(adminHosts, bootstrapServer, waits);
+    return printHealth(adminHosts, connection, waits);
   }
   // The address comes first, so that an option whose value is missing cannot take it as the value.
-  const connection = bootstrapServer === undefined ? [] : ['--bootstrap-server', bootstrapServer];
-  const imitated = [...connection, ...args.items.map(rpkWord)];
+  const imitated = [...connectionWords(connection), ...args.items.map(rpkWord)];
   // The `odradek` command would report an option of rpk in place of the unknown one.
   const isImitated =
     Object.hasOwn(IMITATED, command) &&
     (findUnknownOption(args) !== undefined || !isOwnSyntax(args, imitated));
   if (isImitated) await newCommand(command).parseAsync(imitated, { from: 'user' });
-  else await runOwn([...syntax.own, ...connection, ...ownArguments(args)]);
+  else await runOwn([...syntax.own, ...connectionWords(connection), ...ownArguments(args)]);
 }
 
 function newCommand(name: string): Command {
@@ -96,15 +95,4 @@ function isOwnSyntax({ command: name, items }: RpkArguments, words: string[]): b
   const hasOwnOption = unknown.some((it) => it !== '-h' && it !== '--help');
   if (name !== 'topic produce') return hasOwnOption || isOwnFormat(command.opts()['format'] ?? '');
   return hasOwnOption || operands.length > 1 || items.some(namesFile);
-}
-
-/**
- * Credentials and TLS are not applied: `rpk redpanda start` enables neither, so a script that passes them would stop
- * working.
- */
-function ignoredOptionWarning(name: string): string {
-  const advice = /^(?:user|pass|sasl\..*|tls\..*)$/.test(name)
-    ? 'for SASL or TLS, run an odradek command with --user, --tls or --command-config'
-    : 'only brokers and admin.hosts are supported';
-  return `odradek: rpk ignores -X ${name}: ${advice}`;
 }

@@ -40,10 +40,10 @@ export async function createRpkUser(args: Words, process: Process): Promise<numb
   const {
     admin,
     brokers = 'localhost',
-    ignored,
+    settings,
     others,
   } = process.machine.tools.parseRpk(rest, Object.fromEntries(process.environment));
-  if (ignored.length > 0) throw unsupported(`rpk -X ${ignored[0]}`);
+  if (settings.size > 0) throw unsupported(`rpk -X ${[...settings.keys()][0]}`);
   const options = {
     'new-password': { type: 'string', short: 'p' },
     mechanism: { type: 'string' },

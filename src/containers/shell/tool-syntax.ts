@@ -31,8 +31,8 @@ export type RpkOption = {
 export type RpkArguments = {
   readonly brokers?: string | undefined;
   readonly admin?: string | undefined;
-  /** The names of the `-X` options that have no effect, without their values, which may be passwords. */
-  readonly ignored: Words;
+  /** The other `-X` options. Their values can be passwords, or name files. */
+  readonly settings: ReadonlyMap<string, string>;
   /** All words but the addresses and the `-X` options. */
   readonly others: Words;
   /** The command's name, such as `topic list`. */

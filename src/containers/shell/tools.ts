@@ -89,10 +89,10 @@ export async function runKafkaTool(name: string, args: Words, process: Process):
 
 export async function runRpkTool(args: Words, process: Process): Promise<number> {
   const { login, rest } = takeLogin(args, process);
-  const { brokers, admin, ignored, command, isSupported, items, operands, foreign } =
+  const { brokers, admin, settings, command, isSupported, items, operands, foreign } =
     process.machine.tools.parseRpk(rest, Object.fromEntries(process.environment));
   if (!isSupported) throw unsupported(`rpk ${command}`);
-  if (ignored.length > 0) throw unsupported(`rpk -X ${ignored[0]}`);
+  if (settings.size > 0) throw unsupported(`rpk -X ${[...settings.keys()][0]}`);
   if (foreign.length > 0) throw unsupported(`rpk ${foreign[0]}`);
   // With long names, `odradek produce` cannot take `-f` for a file.
   const words = [...command.split(' '), ...items.map(rpkWord)];

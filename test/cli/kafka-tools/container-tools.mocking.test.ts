@@ -132,12 +132,12 @@ describe('rpk', () => {
   });
 
   it('rpk warns about each -X option that it ignores, without its value', async () => {
-    const line = `rpk topic list -X pass=secret -Xbrokers=${broker.bootstrapServers} -X=globals.retry_timeout=1s`;
+    const line = `rpk topic list -X admin.tls.key=secret -Xbrokers=${broker.bootstrapServers} -X=globals.retry_timeout=1s`;
     const { stdout, stderr } = await runCommand(line.split(' '), [], runCommandLine);
     expect(stdout.toString()).toContain('events');
     expect(stderr.trimEnd().split('\n')).toEqual([
-      'odradek: rpk ignores -X pass: for SASL or TLS, run an odradek command with --user, --tls or --command-config',
-      'odradek: rpk ignores -X globals.retry_timeout: only brokers and admin.hosts are supported',
+      'odradek: rpk ignores -X admin.tls.key',
+      'odradek: rpk ignores -X globals.retry_timeout',
     ]);
   });
 
