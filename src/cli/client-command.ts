@@ -47,8 +47,8 @@ function bootstrapServerOption(): Option {
   return new Option(
     '-b, --bootstrap-server <host:port>',
     'broker to connect to (default: $ODRADEK_BOOTSTRAP_SERVERS, ' +
-      'then $KAFKA_BOOTSTRAP_SERVERS, then bootstrap.servers of --command-config, then 127.0.0.1:9092 ' +
-      "or this project's broker)",
+      'then $KAFKA_BOOTSTRAP_SERVERS, then bootstrap.servers of --command-config, ' +
+      "then this project's broker, then 127.0.0.1:9092)",
   );
 }
 

@@ -1,7 +1,7 @@
 /** Tells whether a schema registry or a Connect worker serves the cluster that a command addresses. */
 
 import { sendJsonRequest } from '../http/service-client.ts';
-import { readUserText } from '../platform/files/user-file.ts';
+import { readUserPem } from '../platform/files/user-file.ts';
 import { COMMAND_CLIENT_ID } from '../protocol/client-kind.ts';
 import type { ConnectionOptions } from './client-options.ts';
 import { useClient } from './use-client.ts';
@@ -26,7 +26,7 @@ export async function compareClusters(
   timeoutMs: number,
 ): Promise<Verdict> {
   const login = options.user === undefined ? undefined : parseUser(options.user, process.env);
-  const ca = caFile === undefined ? undefined : readUserText(caFile);
+  const ca = caFile === undefined ? undefined : readUserPem(caFile);
   let served: string | undefined;
   try {
     const service = { url, login, ca, timeoutMs, userAgent: COMMAND_CLIENT_ID };
