@@ -124,10 +124,10 @@ export class ProgramCheck {
 
   private inRpk(args: Words): string | undefined {
     if (/^redpanda\s+start\b/.test(args.join(' '))) return undefined;
-    const { command, isSupported, ignored } = this.image.tools.parseRpk(args, {});
+    const { command, isSupported, settings } = this.image.tools.parseRpk(args, {});
     if (!isSupported) return `rpk ${command}`;
     if (command === 'cluster config set' && this.rpkCheck !== 'all') return 'rpk cluster config';
-    if (ignored.length > 0) return `rpk -X ${ignored[0]}`;
+    if (settings.size > 0) return `rpk -X ${[...settings.keys()][0]}`;
     const option = this.findRpkOption(command, args);
     return option ? `rpk ${command} ${option}` : undefined;
   }
