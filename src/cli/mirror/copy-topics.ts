@@ -16,6 +16,7 @@ import { EARLIEST_TIMESTAMP } from '../../protocol/list-offsets-timestamps.ts';
 import { RegistryClient } from '../../schema/registry-client.ts';
 import { type ConnectionOptions, clusterOptionsOf } from '../client-options.ts';
 import { addNameSuggestion } from '../name-suggestions.ts';
+import { httpUrl } from '../option-values.ts';
 import { FEEDBACK, printLine, printNote } from '../output.ts';
 import {
   findKnownRegistry,
@@ -129,7 +130,7 @@ async function findTopics(
 async function findRegistries(options: CopyOptions): Promise<Registries | null> {
   if (options.fromRegistry === undefined) return null;
   const loginHint = 'put NAME:PASSWORD@ into --from-registry';
-  const source = new RegistryClient({ url: options.fromRegistry, loginHint });
+  const source = new RegistryClient({ url: httpUrl(options.fromRegistry), loginHint });
   return { source, target: await findRegistry(options) };
 }
 

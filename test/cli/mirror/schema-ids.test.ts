@@ -137,6 +137,8 @@ it('keeps the ids in silence if the registry is shared, equal or absent', async 
     ['equal', equal],
     ['shared', bare, ...shared],
     ['named', bare, ...shared, '--from-registry', source.url],
+    ['address', bare, ...shared, '--from-registry', new URL(source.url).host],
+    ['port', bare, ...shared, '--from-registry', new URL(source.url).port],
   ] as const) {
     await write(source, topic, SEVEN_BYTES, EIGHT_BYTES);
     expect(await mirror(source, target, topic, ...options)).toBe(`copied 2 records of ${topic}\n`);
