@@ -118,6 +118,7 @@ describe('a long decimal', () => {
     const rounding = json(undefined, { longDecimals: 'round' });
     const doubled = (orders) => orders.mapValues(({ amount }) => amount * 2);
     expect(await outputOf(doubled, ORDER, rounding)).toEqual(['2']);
+    expect(() => json({ longDecimals: 'round' })).toThrow('json(undefined, options)');
   });
 
   it('passes a schema and a repartition, unless the schema computes with it', async () => {

@@ -91,7 +91,9 @@ export function json<T = unknown>(schema?: StandardSchema<T>, options?: JsonOpti
   const decimals = given.oneOf('longDecimals', ['keep', 'round']) ?? 'keep';
   if (schema === undefined) return UNCHECKED[integers][decimals] as Codec<T>;
   if (typeof schema?.['~standard']?.validate !== 'function') {
-    throw new TopologyError('json() expects a schema that implements Standard Schema');
+    throw new TopologyError(
+      'json() expects a schema that implements Standard Schema: without one, write json(undefined, options)',
+    );
   }
   return validatingCodec(schema, parsersOf(integers, decimals)) as Codec<T>;
 }
