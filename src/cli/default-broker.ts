@@ -9,9 +9,11 @@ export const DEFAULT_BOOTSTRAP_SERVERS: string = `${HOST}:${PORT}`;
 const LOCAL_ADDRESS = /(?:^|,)(?:127\.0\.0\.1|localhost|0\.0\.0\.0):/;
 
 let ofProject: readonly BrokerEntry[] = [];
+let addressOption = '-b';
 
-/** Looks for the project's brokers. It runs once before a client command. */
-export function surveyProject(): void {
+/** Looks for the project's brokers. It runs once before a client command, whose `option` names a broker. */
+export function surveyProject(option = '-b'): void {
+  addressOption = option;
   ofProject = ofNearestDirectory(readBrokerEntries()).map(withBoundAddress);
 }
 
@@ -57,6 +59,6 @@ export function isBrokerAmbiguous(): boolean {
  */
 export function findProjectBroker(): BrokerEntry | undefined {
   if (!isBrokerAmbiguous()) return ofProject.find(hasDefaultPort) ?? ofProject[0];
-  const choices = ofProject.map((it) => `-b ${it.bootstrapServers}`).join(' or ');
+  const choices = ofProject.map((it) => `${addressOption} ${it.bootstrapServers}`).join(' or ');
   throw new UserError(`this project has several brokers: pass ${choices}`);
 }

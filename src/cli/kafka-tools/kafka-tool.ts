@@ -10,6 +10,7 @@ import { nowMs } from '../../platform/real-time.ts';
 import { sleep } from '../../platform/timers.ts';
 import { KAFKA_VERSION } from '../../protocol/generated/kafka-version.ts';
 import { type ConnectionOptions, findBootstrapServers } from '../client-options.ts';
+import { surveyProject } from '../default-broker.ts';
 import { printLine, printNote } from '../output.ts';
 import { useClient } from '../use-client.ts';
 import { type OptionTable, ToolOptions, UsageError, usageText } from './tool-options.ts';
@@ -53,6 +54,8 @@ export async function runTool(tool: KafkaTool, words: readonly string[]): Promis
     const ignored = options.rest.slice(tool.subcommands === undefined ? 0 : 1);
     if (ignored.length > 0) printNote(`ignored: ${ignored.join(' ')}`);
     checkEffects(tool, options);
+    // Where Kafka's tool defaults to localhost:9092, that port may be another project's.
+    if (!hasBootstrapServer(options)) surveyProject('--bootstrap-server');
     if (process.env[REPLACES_VARIABLE] && 'bootstrap-server' in tool.options)
       await untilBrokerListens(options);
     return await tool.run(options);

@@ -43,7 +43,7 @@ export async function runRpk(
     throw new UserError(`rpk ${command} is not supported. Supported commands: ${known}`);
   }
   const named = brokers ?? findBootstrapServers(process.env);
-  if (named === undefined) surveyProject();
+  if (named === undefined) surveyProject('--brokers');
   // An admin address needs no choice among the project's brokers.
   const asksAdmin = /^cluster (?:health|config)/.test(command) && admin !== undefined;
   // The file of a container's broker outlives `start --container` on a host, so the project's broker comes first.

@@ -271,6 +271,17 @@ it("a client command uses the project's broker, also beside another on 9092", as
   expect(await odradek('topics list --json', subfolder, named)).toEqual({ ...ofOther, stderr: '' });
 });
 
+it("Kafka's reset tool, which needs no address, leaves the topics of another broker on 9092", async () => {
+  await using other = await startBroker({ port: 0, memory: true });
+  redirects[9092] = other.listeners[0]!.port;
+  await odradek('topics create shop-totals-changelog', temporary);
+  await detach('--port 0 --memory --topic shop-totals-changelog');
+  const reset = await odradek('kafka-streams-application-reset --application-id shop');
+  expect(reset).toMatchObject({ code: 0, stderr: '' });
+  expect((await odradek('topics list', temporary)).stdout).toContain('shop-totals-changelog');
+  expect((await odradek('topics list')).stdout).not.toContain('shop-totals-changelog');
+});
+
 it.each([9092, 19092])(
   "a client command finds the project's broker that advertises kafka:%i, and says where that address is from",
   async (port) => {
@@ -386,6 +397,16 @@ it('a project with several brokers needs a choice of the broker, but not of its 
     expect(await odradek(line)).toMatchObject({ code: 1, stderr });
   }
 });
+
+it.each(['rpk topic list', 'kafka-streams-application-reset --application-id shop'])(
+  'in a project with several brokers, %s accepts the option that it advises',
+  async (line) => {
+    await detach('--port 0 --memory');
+    await detach('--port 0 --memory');
+    const advice = /several brokers: pass (\S+ \S+)/.exec((await odradek(line)).stderr)![1];
+    expect(await odradek(`${line} ${advice}`)).toMatchObject({ code: 0, stderr: '' });
+  },
+);
 
 describe("a service's default port", () => {
   const portOf = (url: string | null) => Number(new URL(url!).port);
