@@ -157,7 +157,7 @@ it("Redpanda's listeners and HTTP ports have the SASL, TLS and ACLs of its confi
   expect(await rpk('security user create bob -p secret', 'admin')).toContain('Created user "bob"');
   expect(await rpk('security user create eve -p secret', 'bob')).toContain('403');
   expect(await rpk('topic create made --brokers localhost:9093', 'admin')).toMatch(
-    /created.*made/i,
+    /^TOPIC +STATUS\nmade +OK$/m,
   );
   const send = (username: string, password: string, options: object = {}): Promise<number> =>
     produce(
