@@ -60,6 +60,8 @@ export type EmbeddedService<Settings> = HttpService & {
   /** Returns the settings for the service's worker thread. It is called at the first request. */
   settings(endpoint: Endpoint): Promise<Settings>;
   readonly calls?: HostCalls;
+  /** Returns an app that sees each request in the broker's thread, before the service does. */
+  readonly intercept?: ((service: HttpApp) => HttpApp) | undefined;
 };
 
 /**
@@ -70,7 +72,7 @@ export type EmbeddedService<Settings> = HttpService & {
  * @throws UserError If the port is in use, or there is neither a suitable client listener nor a plaintext listener.
  */
 export async function startEmbeddedService<Settings>(
-  { name, title, limits, settings, calls }: EmbeddedService<Settings>,
+  { name, title, limits, settings, calls, intercept }: EmbeddedService<Settings>,
   options: EmbeddedOptions,
 ): Promise<LazyServer & { readonly host: string }> {
   const { logger, broker, otherHosts, certificate: local = null } = options;
@@ -91,7 +93,7 @@ export async function startEmbeddedService<Settings>(
     if (clientListener === null) return refusingApp(refusal);
     const endpoint = { host, port: server.port, advertisedHost, certificate, clientListener };
     const { ServiceWorker, HEAP_CONFIG } = await import('./worker/service-worker.ts');
-    return new ServiceWorker({
+    const worker = new ServiceWorker({
       name,
       settings: await settings(endpoint),
       host: calls,
@@ -100,6 +102,7 @@ export async function startEmbeddedService<Settings>(
       logger,
       errorBody,
     });
+    return intercept?.(worker) ?? worker;
   };
   const address = { host, port: options.port, certificate };
   const server = await listenAsService(title, address, { ...limits, otherHosts }, load);

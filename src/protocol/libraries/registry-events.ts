@@ -1,4 +1,4 @@
-/** What a schema registry reports about its clients, for the possible causes of a failed test. Events are plain JSON. */
+/** What a schema registry tells a test about its clients, for the possible causes and for faults. Events are plain JSON. */
 
 /** A request of the kind that serializers and deserializers send. */
 export type RegistryRequest =
@@ -29,6 +29,16 @@ export type RegistryEvent =
   | { readonly kind: 'registryContinued'; readonly key: string };
 
 export type RegistryEventListener = (event: RegistryEvent) => void;
+
+/** Decides which of a registry's requests a test's faults hit. */
+export type RegistryFaultPort = {
+  readonly isActive: boolean;
+  /** `request` is null for other routes, and `line` has the method and the path. Returns null if no fault applies. */
+  onRequest(
+    request: RegistryRequest | null,
+    line: string,
+  ): { readonly status?: number; readonly delayMs?: number } | null;
+};
 
 /** The number of refusals that are kept. The oldest is evicted. */
 export const REGISTRY_REFUSALS_MAX = 200;

@@ -4,7 +4,10 @@ import { UserError } from '../../base/user-error.ts';
 import type { Login } from '../../client/caller-authorization.ts';
 import { serviceUrl } from '../../http/lazy-server.ts';
 import { REGISTRY_CLIENT_ID } from '../../protocol/client-kind.ts';
-import type { RegistryEventListener } from '../../protocol/libraries/registry-events.ts';
+import type {
+  RegistryEventListener,
+  RegistryFaultPort,
+} from '../../protocol/libraries/registry-events.ts';
 import {
   callerAccess,
   chooseClientListener,
@@ -16,6 +19,7 @@ import {
   ownConnection,
   startEmbeddedService,
 } from '../../services/embedded-service.ts';
+import { withFaults } from './registry-faults.ts';
 import {
   REGISTRY_SERVICE,
   type RegistryBehavior,
@@ -27,8 +31,11 @@ import type { SchemaRegistry } from './standalone-registry.ts';
 
 const ACLS_CONFIG = 'odradek.schema.registry.acls';
 
-/** How a test watches the registry's requests. */
-export type RegistryPorts = { readonly onEvent?: RegistryEventListener | undefined };
+/** How a test watches and disturbs the registry's requests. */
+export type RegistryPorts = {
+  readonly onEvent?: RegistryEventListener | undefined;
+  readonly faults?: RegistryFaultPort | undefined;
+};
 
 /**
  * Starts the schema registry in the broker's process. The registry reads and writes `_schemas` under its own identity:
@@ -40,7 +47,7 @@ export async function startEmbeddedRegistry(
   login: Login | null,
   behavior: RegistryBehavior = {},
 ): Promise<SchemaRegistry & { unref(): void }> {
-  const { broker, logger, onEvent } = options;
+  const { broker, logger, onEvent, faults } = options;
   const { config } = broker;
   const store = ownConnection(
     broker,
@@ -73,7 +80,12 @@ export async function startEmbeddedRegistry(
       reportsRefusals: onEvent !== undefined,
     });
   const { host, port, unref, close } = await startEmbeddedService(
-    { ...REGISTRY_SERVICE, settings, calls: registryHost(onEvent) },
+    {
+      ...REGISTRY_SERVICE,
+      settings,
+      calls: registryHost(onEvent),
+      intercept: faults && ((app) => withFaults(app, faults)),
+    },
     options,
   );
   return { url: serviceUrl(host, port, Boolean(options.certificate)), unref, close };

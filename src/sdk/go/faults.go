@@ -10,7 +10,7 @@ import (
 )
 
 // Fault describes which requests a fault selects, and what happens to them. A request must match every selector that
-// is set. One of Error, Delay, Connection, Event, Disk and Tier is required.
+// is set. One of Error, Delay, Connection, Event, Disk, Tier and Registry is required.
 type Fault struct {
 	// API selects requests of a Kafka API, such as "Produce".
 	API             string `json:"api,omitempty"`
@@ -50,6 +50,13 @@ type Fault struct {
 	Disk string `json:"disk,omitempty"`
 	// Tier makes the object store of tiered storage "down", "denied" or "slow". It takes no request selectors.
 	Tier string `json:"tier,omitempty"`
+
+	// Registry selects requests to the built-in schema registry instead of Kafka requests: "any", "register", or "read"
+	// for the lookups of a schema by subject or id. It requires Status or Delay, and its only other selector is Subject.
+	Registry string `json:"registry,omitempty"`
+	Subject  string `json:"subject,omitempty"`
+	// Status is the HTTP status that the registry returns, from 400 to 599.
+	Status int `json:"status,omitempty"`
 }
 
 // MarshalJSON returns the fault in the form of the testing API.

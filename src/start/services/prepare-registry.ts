@@ -28,6 +28,7 @@ export function prepareRegistry({
       const options = {
         ...embedding,
         onEvent: registryEventListener(registryPorts.onEvent),
+        faults: registryPorts.faults,
         epoch: restoreCount,
         host,
         otherHosts,

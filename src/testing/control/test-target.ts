@@ -65,7 +65,9 @@ export function newTestTarget(
   { view, ...controls }: Controls & { view(): ReachableProcess },
 ): TestTarget {
   controls.faults.causes.processes = controls.running;
-  services.registryPorts = { onEvent: (event) => controls.faults.causes.add(event) };
+  const { registry, causes } = controls.faults;
+  services.registryPorts = { onEvent: (event) => causes.add(event), faults: registry };
+  registry.hasRegistry = () => services.urls.schemaRegistryUrl !== undefined;
   // A broker with a data directory refuses snapshots, and a refusal must not restart the connectors.
   const withoutConnect = <Result>(work: () => Promise<Result>): Promise<Result> =>
     controls.running().every(({ config }) => config.boolean('odradek.memory'))

@@ -75,6 +75,16 @@ export const FAULT_FIELDS: FieldRules = {
     meaning:
       'fault of the object store of tiered storage instead of a request fault; slow requires delayMs',
   },
+  registry: {
+    kind: ['any', 'register', 'read'],
+    meaning:
+      'requests to the schema registry to hit instead of Kafka requests; requires status or delayMs',
+  },
+  subject: { kind: 'text', meaning: 'subject in the request; requires registry' },
+  status: {
+    kind: 'whole number',
+    meaning: 'HTTP status to return, from 400 to 599; requires registry',
+  },
   error: {
     kind: Object.keys(ErrorCode).filter((name) => name !== 'NONE'),
     meaning: 'error code to return; requires api',

@@ -16,6 +16,7 @@ import { type ResourceSelector, rolesIn } from './resource-ids.ts';
 import type { FaultOptions } from './types.ts';
 
 const STORAGE_FAULT_FIELDS: readonly string[] = ['delayMs', 'times', 'probability', 'seed'];
+const REGISTRY_ONLY_FIELDS: readonly string[] = ['subject', 'status'];
 
 /** Errors that Kafka can return after the request has taken effect. */
 const ERRORS_AFTER_HANDLING: readonly string[] = [
@@ -49,6 +50,13 @@ export function checkFault(options: unknown): FaultOptions {
   if (probability !== undefined && (probability === 0 || probability > 1)) {
     throw new FaultError('probability must be above 0 and at most 1');
   }
+  if (fault.registry !== undefined) {
+    checkRegistryFault(fault);
+    return fault;
+  }
+  const ofRegistry = REGISTRY_ONLY_FIELDS.find((name) => name in fault);
+  if (ofRegistry !== undefined)
+    throw new FaultError(`${ofRegistry} requires registry: any, register or read`);
   if (fault.disk !== undefined || fault.tier !== undefined) {
     checkStorageFault(fault, fault.disk === undefined ? 'tier' : 'disk');
     return fault;
@@ -59,7 +67,9 @@ export function checkFault(options: unknown): FaultOptions {
     return fault;
   }
   if (error === undefined && delayMs === undefined && connection === undefined) {
-    throw new FaultError('a fault requires one of error, delayMs, connection, event, disk or tier');
+    throw new FaultError(
+      'a fault requires one of error, delayMs, connection, event, disk, tier or registry',
+    );
   }
   if (error !== undefined && connection !== undefined) {
     throw new FaultError(
@@ -142,14 +152,28 @@ export function resourceSelectorOf(fault: FaultOptions): ResourceSelector {
   };
 }
 
-function checkStorageFault(fault: FaultOptions, kind: 'disk' | 'tier'): void {
-  const fields = [kind, ...STORAGE_FAULT_FIELDS];
+function checkOnly(fault: FaultOptions, kind: string, others: readonly string[]): void {
+  const fields = [kind, ...others];
   const other = Object.keys(fault).find((name) => !fields.includes(name));
   if (other !== undefined) {
     throw new FaultError(
       `a ${kind} fault does not support ${other}: valid fields are ${fields.join(', ')}`,
     );
   }
+}
+
+function checkRegistryFault(fault: FaultOptions): void {
+  checkOnly(fault, 'registry', [...REGISTRY_ONLY_FIELDS, 'nth', ...STORAGE_FAULT_FIELDS]);
+  const { status, delayMs, subject } = fault;
+  if (status === undefined && delayMs === undefined)
+    throw new FaultError('a registry fault requires status or delayMs');
+  if (status !== undefined && (status < 400 || status > 599))
+    throw new FaultError(`status must be from 400 to 599, not ${status}`);
+  if (subject === '') throw new FaultError('subject must not be empty');
+}
+
+function checkStorageFault(fault: FaultOptions, kind: 'disk' | 'tier'): void {
+  checkOnly(fault, kind, STORAGE_FAULT_FIELDS);
   if ((fault[kind] === 'slow') !== (fault.delayMs !== undefined)) {
     const others = kind === 'disk' ? 'a full or failing disk' : 'one that is down or denied';
     throw new FaultError(`delayMs is required for a slow ${kind}, and not allowed for ${others}`);

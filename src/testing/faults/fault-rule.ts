@@ -110,8 +110,8 @@ export class FaultRule {
   }
 
   /**
-   * Returns whether the fault applies to the request's broker, client id, API and version. Returns false for a disk or
-   * tier fault, and if this API version cannot carry the fault's error. `matchesRequest` also checks topics and groups.
+   * Returns whether the fault applies to the request's broker, client id, API and version. Returns false for a disk, tier
+   * or registry fault, and if this API version cannot carry the fault's error. `matchesRequest` also checks topics and groups.
    */
   matchesContext(seen: SeenRequest): boolean {
     if (!this.selectsContext(seen) || this.ignores(seen)) return false;
@@ -120,8 +120,8 @@ export class FaultRule {
 
   private selectsContext({ node, api, apiVersion, clientId }: SeenRequest): boolean {
     const apiKey = api.key;
-    const { version, broker, clientId: wantedClientId, error, disk, tier } = this.options;
-    if (disk !== undefined || tier !== undefined) return false;
+    const { version, broker, clientId: wantedClientId, error, disk, tier, registry } = this.options;
+    if (disk !== undefined || tier !== undefined || registry !== undefined) return false;
     if (this.apiKey !== undefined && apiKey !== this.apiKey) return false;
     if (version !== undefined && apiVersion !== version) return false;
     if (broker !== undefined && node.nodeId !== broker) return false;

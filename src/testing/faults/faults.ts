@@ -18,6 +18,7 @@ import { FailureCauses } from './failure-causes.ts';
 import { checkFields, FaultError, REQUEST_FIELDS } from './fault-fields.ts';
 import { checkFault } from './fault-options.ts';
 import { FaultRule, UNLISTED_ID } from './fault-rule.ts';
+import { RegistryFaultInjector } from './registry-faults.ts';
 import { RequestLog } from './request-log.ts';
 import { TierFaultInjector } from './tier-faults.ts';
 import type {
@@ -42,6 +43,7 @@ export class TestFaults implements Faults {
   readonly disk: DiskFaultInjector;
   private readonly tier: TierFaultInjector;
   private hasTier = false;
+  readonly registry: RegistryFaultInjector;
   /** The positions of group members, which the fault ports derive from the requests that they see. */
   readonly positions: PositionTracker = new PositionTracker();
   /** Makes events happen, once the owner of the brokers has attached them. */
@@ -65,6 +67,7 @@ export class TestFaults implements Faults {
     this.rules = [];
     this.disk = new DiskFaultInjector(this.rules);
     this.tier = new TierFaultInjector(this.rules);
+    this.registry = new RegistryFaultInjector(this.rules, (event) => this.causes.add(event));
     this.eventFaults = new EventFaults(this.rules, this.events);
     this.triggers.add(this.eventFaults);
     this.isInMemory = isInMemory;
@@ -128,6 +131,12 @@ export class TestFaults implements Faults {
     }
     if (rule.options.tier !== undefined && !this.hasTier) {
       throw new FaultError('tier faults require tiered storage: set odradek.tier');
+    }
+    if (rule.options.registry !== undefined && !this.registry.hasRegistry()) {
+      throw new FaultError(
+        'registry faults require the built-in schema registry: start the broker with the option "schemaRegistry", ' +
+          'or with --schema-registry on the command line',
+      );
     }
     this.checkBroker(rule.options);
     if (this.rules.length >= FAULTS_MAX) this.dropFinished();
@@ -274,13 +283,16 @@ export class TestFaults implements Faults {
     if (index >= 0) this.rules.splice(index, 1);
   }
 
-  private describeSent({ hitCount, isRemoved, sparedClientIds }: FaultRule): string {
+  private describeSent(rule: FaultRule): string {
+    const { hitCount, isRemoved, sparedClientIds, options } = rule;
+    const until = isRemoved ? ' when it was removed' : '';
+    if (options.registry !== undefined)
+      return `it had ${hitCount}${until}, and ${this.registry.describeMissed(rule)}`;
     const counts = new Map<string, number>();
     for (const { api } of this.sent.listReported()) {
       counts.set(api, (counts.get(api) ?? 0) + 1);
     }
     const sent = [...counts].map(([api, count]) => `${count} ${api}`).join(', ');
-    const until = isRemoved ? ' when it was removed' : '';
     const spared =
       sparedClientIds.size === 0
         ? ''

@@ -9,8 +9,8 @@ export type ErrorName = Exclude<keyof typeof ErrorCode, 'NONE'>;
 
 /**
  * Describes a fault: which requests it selects, and what happens to them. A request must match every selector that is
- * set. One of `error`, `delayMs`, `connection`, `event`, `disk` and `tier` is required. If several faults match a
- * request, the oldest applies. Events happen in addition.
+ * set. One of `error`, `delayMs`, `connection`, `event`, `disk`, `tier` and `registry` is required. If several
+ * faults match a request, the oldest applies. Events happen in addition.
  */
 export type FaultOptions = {
   /** Selects requests of this Kafka API, such as `Produce`. */
@@ -57,6 +57,17 @@ export type FaultOptions = {
    * requests fail as in an outage, and with `denied` permanently. With `slow`, each takes `delayMs`.
    */
   readonly tier?: 'down' | 'denied' | 'slow';
+
+  /**
+   * Makes this a fault of the built-in schema registry, with `status`, `delayMs` or both. `register` selects
+   * registrations, `read` the lookups of a schema by subject or id, and `any` every request. Its only other selector is
+   * `subject`. The request is handled after the delay, unless its client has disconnected.
+   */
+  readonly registry?: 'any' | 'register' | 'read';
+  /** Selects the registrations and lookups that name this subject. Requires `registry`. */
+  readonly subject?: string;
+  /** The HTTP status to return instead of handling the request, from 400 to 599. Requires `registry`. */
+  readonly status?: number;
 
   /** The error code to return. Requires `api`, and cannot be combined with `connection`. */
   readonly error?: ErrorName;
@@ -110,7 +121,7 @@ export type Fault = {
 
 /**
  * The fault injection API, `kafka.faults`. By default, faults do not hit the test helpers, the console or other
- * brokers. They hit the schema registry, and the bookkeeping of Connect workers, only if they name its client id, topic,
+ * brokers. They hit the schema registry's Kafka client, and the bookkeeping of Connect workers, only if they name its client id, topic,
  * group or transactional id.
  */
 export type Faults = {

@@ -59,10 +59,14 @@ class Faults:
         when: Literal["before", "after"] | None = None,
         disk: Literal["full", "failing", "slow"] | None = None,
         tier: Literal["down", "denied", "slow"] | None = None,
+        registry: Literal["any", "register", "read"] | None = None,
+        subject: str | None = None,
+        status: int | None = None,
     ) -> Fault:
         """Adds a fault for the requests that match all of the arguments from `api` to `has_records`.
 
-        One of `error`, `delay_ms`, `connection`, `event`, `disk` and `tier` is required.
+        One of `error`, `delay_ms`, `connection`, `event`, `disk`, `tier` and `registry` is required.
+        `registry` and `subject` select requests to the schema registry, which get the HTTP `status` or `delay_ms`.
         An `event` really happens: at a request of `api`, or at once without `api`.
         The fault begins with the `nth` matching request. With `nth` or `event`, `times` is 1 by default.
         An invalid fault raises `OdradekError`.
@@ -91,6 +95,9 @@ class Faults:
             when=when,
             disk=disk,
             tier=tier,
+            registry=registry,
+            subject=subject,
+            status=status,
         )
         return Fault(self._api, self._api.call("POST", "faults", body)["id"])
 

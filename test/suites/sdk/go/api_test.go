@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log"
 	"math"
+	"net/http"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -272,6 +273,25 @@ func TestAMisspelledTopicAndAForgottenSerializerFail(t *testing.T) {
 		equal(t, strings.Contains(recorder.message, want), true)
 	}
 	equal(t, len(kafka.UsingSchemas(false).Records("orders")), 1)
+}
+
+func TestRegistryFaultsAndRefusals(t *testing.T) {
+	kafka := odradektest.Start(t, patient, odradektest.WithSchemaRegistry())
+	fault := kafka.AddFault(odradektest.Fault{Registry: "read", Subject: "absent-value", Status: 503, Times: 1})
+	for _, want := range []int{503, 404} {
+		response, err := http.Get(kafka.SchemaRegistryURL + "/subjects/absent-value/versions/1")
+		equal(t, err, nil)
+		equal(t, response.Body.Close(), nil)
+		equal(t, response.StatusCode, want)
+	}
+	equal(t, fault.Hits(), 1)
+	recorder, done := &fatalRecorder{T: t}, make(chan struct{})
+	go func() {
+		defer close(done)
+		kafka.For(recorder).Within(100*time.Millisecond).AwaitRecords("absent", 1)
+	}()
+	<-done
+	equal(t, strings.Contains(recorder.message, "requested subject absent-value"), true)
 }
 
 func TestAdvanceWaitsForRetentionAndDoesNotAgeLaterRecords(t *testing.T) {

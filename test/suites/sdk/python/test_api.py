@@ -65,6 +65,19 @@ def test_values_are_read_as_they_were_written(shared):
     assert [record.value for record in shared.records("values", count=5, partition=0)] == values
 
 
+def test_registry_faults_and_refusals(shared):
+    url = f"{shared.schema_registry_url}/subjects/absent-value/versions/1"
+    fault = shared.faults.add(registry="read", subject="absent-value", status=503, times=1)
+    for status in (503, 404):
+        with pytest.raises(OSError, match=f"HTTP Error {status}"):
+            build_opener(ProxyHandler({})).open(url)
+    assert fault.hits == 1
+    shared.create_topic("absent")
+    with pytest.raises(odradek.WaitError, match="requested subject absent-value"):
+        shared.records("absent", count=1, timeout=0.1)
+    shared.clear_requests()
+
+
 def test_schemas_encode_in_the_wire_format(shared):
     shared.create_topic("avro", Topic(value_schema=Schema(ORDER), records=[Record({"id": 1})]))
     shared.produce("avro", {"id": 2**53 + 1})

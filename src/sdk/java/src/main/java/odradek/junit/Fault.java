@@ -16,6 +16,9 @@ public final class Fault {
     /** The part of a response that carries an error. */
     public enum Level { RESPONSE, GROUP, TRANSACTION, TOPIC, PARTITION, ITEM }
 
+    /** The requests to the schema registry that a fault selects. {@code READ} is a lookup by subject or id. */
+    public enum Registry { ANY, REGISTER, READ }
+
     private final Map<String, Object> body = new LinkedHashMap<>();
 
     private Fault() {
@@ -29,6 +32,11 @@ public final class Fault {
     /** Begins a fault for the requests of all APIs. */
     public static Fault onAnyRequest() {
         return new Fault();
+    }
+
+    /** Begins a fault for requests to the built-in schema registry. It needs {@link #status} or {@link #delay}. */
+    public static Fault onRegistry(Registry requests) {
+        return new Fault().with("registry", requests.name().toLowerCase(Locale.ROOT));
     }
 
     /** Begins an event that happens at once, such as {@code Fault.now().group("billing").evict()}. */
@@ -101,6 +109,11 @@ public final class Fault {
         return with("clientId", id);
     }
 
+    /** Selects requests to the schema registry that name this subject. */
+    public Fault subject(String subject) {
+        return with("subject", subject);
+    }
+
     /** Selects a Fetch or ShareFetch only if its response contains records. */
     public Fault hasRecords() {
         return with("hasRecords", true);
@@ -131,6 +144,11 @@ public final class Fault {
     /** Returns a Kafka error, such as {@code NOT_LEADER_OR_FOLLOWER}. */
     public Fault error(String name) {
         return with("error", name);
+    }
+
+    /** Makes the schema registry return this HTTP status, from 400 to 599. */
+    public Fault status(int status) {
+        return with("status", status);
     }
 
     /** Overrides where the response carries the error. */

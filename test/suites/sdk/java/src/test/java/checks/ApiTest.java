@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -162,6 +163,18 @@ class ApiTest {
         assertThat(kafka.requests("Produce"))
             .extracting(SentRequest::errors)
             .containsExactly(List.of("NOT_LEADER_OR_FOLLOWER"), List.of());
+    }
+
+    @Test
+    void registryFaultsHitAndRefusalsAreReported() {
+        URI version = URI.create(kafka.schemaRegistryUrl() + "/subjects/absent-value/versions/1");
+        Fault outage = Fault.onRegistry(Fault.Registry.READ).subject("absent-value").status(503).times(1);
+        ActiveFault fault = kafka.faults().add(outage);
+        assertThatThrownBy(() -> version.toURL().openStream()).hasMessageContaining("response code: 503");
+        assertThatThrownBy(() -> version.toURL().openStream()).isInstanceOf(IOException.class);
+        assertThat(fault.hits()).isEqualTo(1);
+        assertThat(kafka.report()).contains("requested subject absent-value");
+        kafka.clearRequests();
     }
 
     @Test
