@@ -73,7 +73,7 @@ def test_registry_faults_and_refusals(shared):
             build_opener(ProxyHandler({})).open(url)
     assert fault.hits == 1
     shared.create_topic("absent")
-    with pytest.raises(odradek.WaitError, match="requested subject absent-value"):
+    with pytest.raises(WaitError, match="requested subject absent-value"):
         shared.records("absent", count=1, timeout=0.1)
     shared.clear_requests()
 
