@@ -5,7 +5,7 @@ import { type FaultOptions, startTestBroker, startTestCluster } from '../../src/
 import { startSharedBroker } from '../../src/testing/library/shared-broker.ts';
 import { runCommand } from '../cli/run-command.ts';
 
-const SCHEMA = '"long"';
+const SCHEMA = '"string"';
 const REGISTER = 'POST /subjects/orders-value/versions';
 const LATEST = 'GET /subjects/orders-value/versions/latest';
 
@@ -64,8 +64,8 @@ it('an injected status stores nothing, and neither it nor the lookup before it i
 
 it('a registry fault spares the helpers and Kafka requests, but not a command', async () => {
   const fault = kafka.faults.add({ registry: 'any', status: 500, delayMs: 1 });
-  await kafka.produce('orders', [{ value: 1 }]);
-  expect(await kafka.records('orders')).toMatchObject([{ value: 1 }]);
+  await kafka.produce('orders', [{ value: 'a' }]);
+  expect(await kafka.records('orders')).toMatchObject([{ value: 'a' }]);
   await runCommand(['topics', 'list', '-b', kafka.bootstrapServers]);
   expect(fault.hits).toBe(0);
   const listing = runCommand(['schemas', 'list', '--registry', kafka.schemaRegistryUrl]);
