@@ -166,7 +166,7 @@ it.each([
     hints.add({ ...metadata, kind: 'success', topics: ['orders'] });
     expect(hints.findings(null).errors).toHaveLength(1);
     const offsets = [{ topic: 'orders', partition: 0, offset: 0 }];
-    hints.add({ ...sender, kind, offsets });
+    hints.add({ ...sender, kind, offsets, isTransactional: false });
     expect(hints.findings(null).errors).toHaveLength(count);
   },
 );
