@@ -121,8 +121,8 @@ export type Fault = {
 
 /**
  * The fault injection API, `kafka.faults`. By default, faults do not hit the test helpers, the console or other
- * brokers. They hit the schema registry's Kafka client, and the bookkeeping of Connect workers, only if they name its client id, topic,
- * group or transactional id.
+ * brokers. They hit the schema registry's Kafka client, and the bookkeeping of Connect workers, only if they name
+ * its client id, topic, group or transactional id.
  */
 export type Faults = {
   /**
