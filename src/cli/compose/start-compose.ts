@@ -14,6 +14,7 @@ import {
 import {
   type ComposeProject,
   findFiles,
+  type ProjectChoice,
   readProject,
 } from '../../containers/compose/file/project.ts';
 import { announceStartupCompiled } from '../../platform/process/code-cache-channels.ts';
@@ -30,10 +31,11 @@ import { projectChoiceOf } from '../start/compose-options.ts';
 import { stopOnSignals, stopWithOwner } from '../start/shutdown.ts';
 import { stackLines, upCommand } from './stack-lines.ts';
 
-/** Resolves when the stack is ready. */
-export async function startCompose(options: OptionValues, announce: Announcer): Promise<void> {
-  const { logLevel, startupLogLevel = logLevel, kafkaVersion, strict = false, dryRun } = options;
-  const choice = projectChoiceOf(options);
+/** Reads the project, and notes the names of the environment variables that it asks for. */
+function readWatchedProject(choice: ProjectChoice): {
+  project: ComposeProject;
+  readVariables: ReadonlySet<string>;
+} {
   const readVariables = new Set<string>();
   const environment = new Proxy(choice.environment, {
     get(all, name: string) {
@@ -41,7 +43,14 @@ export async function startCompose(options: OptionValues, announce: Announcer): 
       return all[name];
     },
   });
-  const project = readProject({ ...choice, environment });
+  return { project: readProject({ ...choice, environment }), readVariables };
+}
+
+/** Resolves when the stack is ready. */
+export async function startCompose(options: OptionValues, announce: Announcer): Promise<void> {
+  const { logLevel, startupLogLevel = logLevel, kafkaVersion, strict = false, dryRun } = options;
+  const choice = projectChoiceOf(options);
+  const { project, readVariables } = readWatchedProject(choice);
   const logger = new LazyPinoLogger({
     // `odradek logs` shows the output of the set-up scripts.
     level: dryRun ? 'silent' : options['detach'] ? logLevel : startupLogLevel,
