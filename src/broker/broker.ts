@@ -9,6 +9,7 @@
 
 import { type HandoverClient, takeClients } from './connection-handover.ts';
 import type { ConnectionInfo, TransportEvents } from './connections/transport.ts';
+import { securityProtocolText } from './core/why/formatting.ts';
 import { offerBatches } from './handlers/records/offer-batches.ts';
 import { type Intervention, intervene } from './interventions.ts';
 import type { BrokerOptions } from './node-parts.ts';
@@ -153,7 +154,8 @@ export class Broker extends Parts implements TransportEvents {
 
   onTurnedAway(host: string, listenerName: string, reason: string): void {
     const client = { clientId: '', host, listenerName };
-    this.connections.turnedAway.note(client, reason, this.nowMs);
+    const protocol = securityProtocolText(this.config.listeners, listenerName);
+    this.connections.turnedAway.note(client, `${reason}${protocol}`, this.nowMs);
   }
 
   onDrained(connectionId: number): boolean {

@@ -214,6 +214,8 @@ it.each<[string, Options]>([
   ['twoGroups', ORDERS],
   ['successiveMembers', ORDERS],
   ['twoMembersThenRecords', {}],
+  ['secondMemberAfter', ORDERS],
+  ['secondMemberAfterCommit', {}],
   ['twoMembersOfTwoTopics', {}],
   ['twoMembers', { config: { 'group.initial.rebalance.delay.ms': 0 } }],
 ])('names no cause for %s', async (name, options) => {

@@ -7,6 +7,7 @@ import { ApiKey } from '../../protocol/api-keys.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { Connection } from '../connections/connection.ts';
 import type { SaslSession } from '../core/authentication/sasl-session.ts';
+import { securityProtocolText } from '../core/why/formatting.ts';
 import { apisFor } from './api-versions.ts';
 import { genericErrorResponse } from './generic-error-response.ts';
 import type { RequestPorts } from './request-ports.ts';
@@ -40,7 +41,11 @@ export function admitFrame(
     const ticket = reserve(broker, connection, frame);
     broker.authenticator.fail(connection, { ticket, response: null }, reason);
   } else {
-    broker.authenticator.logRejection(connection, reason);
+    const { listenerName } = connection.requester;
+    const protocol = session.identity
+      ? ''
+      : securityProtocolText(broker.config.listeners, listenerName);
+    broker.authenticator.logRejection(connection, `${reason}${protocol}`);
     broker.connections.close(connection);
   }
   return false;

@@ -92,6 +92,8 @@ function merge(earlier: HintFindings, later: HintFindings): HintFindings {
     skips: both(earlier.skips, later.skips),
     lateMembers: both(earlier.lateMembers, later.lateMembers),
     misspellings: both(earlier.misspellings, later.misspellings),
+    deadLetters: both(earlier.deadLetters, later.deadLetters),
+    aborts: both(earlier.aborts, later.aborts),
     uncommitted: both(earlier.uncommitted, later.uncommitted),
   };
 }

@@ -43,6 +43,8 @@ type Trait =
   | 'keepsConnection'
   /** It does not repeat a call whose Metadata request has created a topic, although its later requests succeed. */
   | 'abandonsNewTopics'
+  /** In its modes `latest` and `earliest`, a group member starts to read without an OffsetFetch request. */
+  | 'skipsOffsetFetch'
   /** It keeps its positions in a rebalance, even with an eager assignor. */
   | 'keepsPositions';
 
@@ -158,9 +160,9 @@ const CLIENTS: Readonly<Record<ClientLibrary, Row>> = {
   },
   platformatic: {
     pattern: /platformatic/,
-    traits: ['keepsRevokedRecords'],
+    traits: ['keepsRevokedRecords', 'skipsOffsetFetch'],
     terms: {
-      earliest: "fallbackMode: 'earliest'",
+      earliest: "mode: 'committed' with fallbackMode: 'earliest'",
       allAcks: 'acks: ProduceAcks.ALL',
       idempotence: 'Set idempotent: true',
       readCommitted: 'isolationLevel to READ_COMMITTED',

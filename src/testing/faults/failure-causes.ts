@@ -62,7 +62,7 @@ export class FailureCauses {
   /** Returns the lines for the error of a wait: the causes about its topic or group, and then the others. */
   waitLines({ name = '', topic, group, told = [] }: Scope & CauseQuery): string[] {
     const count = Math.max(1, WAIT_FINDINGS_MAX - told.length);
-    const causes = this.find(name, true).filter(({ id }) => !told.includes(id));
+    const causes = this.find(name, true, topic).filter(({ id }) => !told.includes(id));
     const isOwn = (it: PossibleCause): boolean =>
       (topic !== undefined && it.topic === topic) || (group !== undefined && it.group === group);
     const own = causes.filter(isOwn);
@@ -74,16 +74,17 @@ export class FailureCauses {
     return chosen.map((it) => renderCause(it, LIBRARY_ADVICE));
   }
 
-  private find(name: string, isWait: boolean): PossibleCause[] {
+  private find(name: string, isWait: boolean, awaited?: string): PossibleCause[] {
     const nodes = this.processes().flatMap((it) =>
       it.broker === null ? [] : [...localFacts(it.broker, it)],
     );
     const facts = nodes.length === 0 ? null : { nodes, missing: [] };
     return possibleCauses({
-      hints: this.hints.findings(facts),
+      hints: this.hints.findings(facts, awaited),
       facts,
       includesAudit: false,
       isWait,
+      awaited,
       agoMsMax: nowMs() - this.clearedAtMs,
       name,
     });

@@ -7,7 +7,7 @@ import type { ProcessView } from '../../broker/inspect/process-view.ts';
 import type { Parts } from '../../broker/parts.ts';
 import { isBookkeeping } from '../../protocol/client-kind.ts';
 import { causesText } from '../wait.ts';
-import type { SentRequest } from './types.ts';
+import type { ReportedRequest } from './request-log.ts';
 
 /** A pending request, in the form that `/inspect/tickets` also returns. */
 export type PendingRequest = {
@@ -24,7 +24,7 @@ const OMITTED_FIELDS: ReadonlySet<string> = new Set(['kind', 'deadlineMs', 'dueI
 
 /** Returns the failure report of the brokers in this process. */
 export function reportOf(
-  requests: readonly SentRequest[],
+  requests: readonly ReportedRequest[],
   brokers: readonly ProcessView[],
   hints: readonly string[],
 ): string {
@@ -49,7 +49,7 @@ export function pendingRequestsOf(broker: Parts, nowMs: number): PendingRequest[
  * report. The pending requests of a service are listed only if `requests` has one of the same client.
  */
 export function reportText(
-  requests: readonly SentRequest[],
+  requests: readonly ReportedRequest[],
   waiting: readonly PendingRequest[],
   hints: readonly string[] = [],
 ): string {
@@ -90,9 +90,10 @@ function bounded(lines: readonly string[], count: number): string[] {
   return all;
 }
 
-function sentText({ api, version, clientId, ...request }: SentRequest): string {
-  const { topics, groups, transactionalId, recordCount, errors = [] } = request;
+function sentText({ api, version, clientId, ...request }: ReportedRequest): string {
+  const { topics, groups, transactionalId, recordCount, isCommit, errors = [] } = request;
   const about = [
+    ...(isCommit === undefined ? [] : [isCommit ? 'commit' : 'abort']),
     ...topics.map(({ topic, partitions }) => {
       return partitions.length === 0 ? topic : `${topic}(${partitions.join(',')})`;
     }),

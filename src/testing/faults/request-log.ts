@@ -46,6 +46,9 @@ export type LoggedRequest = {
   errorCodes: readonly number[] | null;
 };
 
+/** `isCommit` is the outcome that an EndTxn request asks for. */
+export type ReportedRequest = SentRequest & { readonly isCommit?: boolean };
+
 type Produced = Pick<SentRequest, 'acks' | 'codec' | 'recordCount'> & { readonly fields: Fields };
 
 /** The most recent requests, bounded in number and size. */
@@ -67,11 +70,11 @@ class RecentRequests {
     while (this.ring.shift() !== undefined);
   }
 
-  list(apiKey?: number): SentRequest[] {
-    const found: SentRequest[] = [];
+  list<Listed>(apiKey: number | undefined, convert: (kept: LoggedRequest) => Listed): Listed[] {
+    const found: Listed[] = [];
     for (let i = 0; i < this.ring.size; i++) {
       const kept = this.ring.at(i)!;
-      if (apiKey === undefined || kept.api.key === apiKey) found.push(describe(kept));
+      if (apiKey === undefined || kept.api.key === apiKey) found.push(convert(kept));
     }
     return found;
   }
@@ -169,12 +172,12 @@ export class RequestLog {
 
   /** Returns the matching requests in arrival order. */
   list(apiKey: number | undefined, isWanted: (request: SentRequest) => boolean): SentRequest[] {
-    return this.all.list(apiKey).filter(isWanted);
+    return this.all.list(apiKey, describe).filter(isWanted);
   }
 
   /** Returns the requests that explain a failed test, in arrival order: all but the bookkeeping that no fault has named. */
-  listReported(): SentRequest[] {
-    return this.reported.list();
+  listReported(): ReportedRequest[] {
+    return this.reported.list(undefined, describeForReport);
   }
 }
 
@@ -202,6 +205,11 @@ function describe(kept: LoggedRequest): SentRequest {
       ? {}
       : { acks: produce.acks!, codec: produce.codec!, recordCount: produce.recordCount! }),
   };
+}
+
+function describeForReport(kept: LoggedRequest): ReportedRequest {
+  if (kept.api.key !== ApiKey.EndTxn) return describe(kept);
+  return { ...describe(kept), isCommit: decode(kept)['committed'] === true };
 }
 
 function decode({ api, version, frame }: LoggedRequest): Fields {

@@ -46,7 +46,11 @@ export async function reasonsOf(
     .filter(({ kind, name }) => kind === 'group' && name === group)
     .flatMap(namedReasons)
     // The possible causes say how to create a missing topic with this library.
-    .filter(({ remedy }) => remedy?.kind !== 'createTopic');
+    .filter(({ remedy }) => remedy?.kind !== 'createTopic')
+    // One transaction blocks all its partitions.
+    .filter(
+      (it, at, all) => !it.transactionalId || all.findIndex((one) => idOf(one) === idOf(it)) === at,
+    );
   const told = reasons.slice(0, WAIT_FINDINGS_MAX - 1).map(idOf);
   const lines = await causes({ group, told }).catch(() => []);
   const own = reasons.slice(0, WAIT_FINDINGS_MAX - lines.length).map((it) => renderFinding(it, {}));

@@ -5,7 +5,7 @@ import { nearestWord } from '../../base/text/nearest-word.ts';
 import type { Client } from '../../client/client.ts';
 import type { Consumer } from '../../client/consumer/consumer.ts';
 import { OutOfRangeError } from '../../client/consumer/consumer-errors.ts';
-import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
+import { FetchedBatch, type FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import { newTopicReader } from '../../client/consumer/topic-reader.ts';
 import { UnavailableError } from '../../client/kafka-error.ts';
 import { fetchOffsets, noPartitionText } from '../../client/partition-offsets.ts';
@@ -59,7 +59,12 @@ export async function readRecords(
     const heads = partitions.map((it) => it.slice(0, SHOWN_RECORDS_MAX));
     const first = await decode(inOrder(heads).slice(0, SHOWN_RECORDS_MAX));
     const existing = describe(await decodeRecords(first, options.decode), reader.recordCount);
-    return { instead: existing + deletionHint(topic, reader.startByPartition) };
+    return {
+      instead:
+        existing +
+        abortedText(reader.abortedByPartition) +
+        deletionHint(topic, reader.startByPartition),
+    };
   };
   const wanted = count === undefined ? 'the records' : countOf(count);
   return waitFor(`${wanted} in ${place}`, timeoutMs, tolerateOutages(client, look));
@@ -84,6 +89,12 @@ function describe(first: readonly TestRecord[], count: number): string {
   return `there ${count === 1 ? 'is' : 'are'} ${countOf(count)}\n  ${shown.join('\n  ')}`;
 }
 
+function abortedText(countByPartition: ReadonlyMap<number, number>): string {
+  const count = [...countByPartition.values()].reduce((sum, it) => sum + it, 0);
+  if (count === 0) return '';
+  return `\n${count} aborted ${count === 1 ? 'record does' : 'records do'} not count`;
+}
+
 /** Names the first partition that has lost records, because retention soon deletes records with old timestamps. */
 function deletionHint(topic: string, startByPartition: ReadonlyMap<number, number>): string {
   const [partition, start] = [...startByPartition].find(([, offset]) => offset > 0) ?? [];
@@ -101,6 +112,7 @@ class TopicReader {
   readonly recordsByPartition: Map<number, FetchedRecord[]> = new Map();
   /** The log start offsets at which reading began. */
   readonly startByPartition: Map<number, number> = new Map();
+  readonly abortedByPartition: Map<number, number> = new Map();
   recordCount = 0;
   exists = false;
   private readonly client: Client;
@@ -117,7 +129,7 @@ class TopicReader {
     this.name = name;
     this.partition = partition;
     this.bytesMax = bytesMax;
-    this.consumer = newTopicReader(client, null, { isCommittedOnly: true });
+    this.consumer = newTopicReader(client, null, { isCommittedOnly: true, keepsHidden: true });
   }
 
   /**
@@ -192,6 +204,7 @@ class TopicReader {
     const records = this.recordsByPartition.get(partition) ?? [];
     this.recordsByPartition.delete(partition);
     this.startByPartition.delete(partition);
+    this.abortedByPartition.delete(partition);
     this.recordCount -= records.length;
     for (const record of records) this.sizeBytes -= sizeOfBytes(record);
   }
@@ -215,6 +228,12 @@ class TopicReader {
   }
 
   private take(record: FetchedRecord): void {
+    const { batch, partition } = record;
+    if (batch instanceof FetchedBatch && batch.isMarker) return;
+    if (batch?.transaction === 'aborted') {
+      this.abortedByPartition.set(partition, (this.abortedByPartition.get(partition) ?? 0) + 1);
+      return;
+    }
     const records = this.recordsByPartition.get(record.partition);
     if (records === undefined) this.recordsByPartition.set(record.partition, [record]);
     else records.push(record);

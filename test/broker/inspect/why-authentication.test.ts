@@ -25,6 +25,9 @@ it('forgets a rejection once the client has authenticated, also after it has dis
     );
   await expect(list('alice:wrong')).rejects.toThrow('cannot authenticate');
   expect(await why()).toContain('was rejected by listener SASL_PLAINTEXT');
+  expect(await why()).not.toContain('security.protocol');
+  await expect(runCommand(['topics', 'list', '-b', `127.0.0.1:${port}`])).rejects.toThrow();
+  expect(await why()).toContain('its clients need security.protocol=SASL_PLAINTEXT');
   await list('alice:secret');
   // An open connection hides the rejections, so the test waits until the broker has seen the disconnect.
   await expect.poll(why).toMatch(/has no .*odradek-cli/);

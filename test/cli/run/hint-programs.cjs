@@ -188,6 +188,16 @@ const programs = {
     }
     await Promise.all(members.map((it) => it.disconnect()));
   },
+  /** The second member has no partition to gain, or starts only after the first one has committed. */
+  async secondMemberAfter(kafka, hasCommit = false) {
+    if (hasCommit) await withAdmin(kafka, create);
+    const first = await subscribed(kafka);
+    await fetching(first);
+    if (hasCommit) await first.commitOffsets([{ topic: TOPIC, partition: 0, offset: '0' }]);
+    await consume(kafka);
+    await first.disconnect();
+  },
+  secondMemberAfterCommit: (kafka) => programs.secondMemberAfter(kafka, true),
   twoMembersOfTwoTopics: (kafka) => programs.twoMembersThenRecords(kafka, 'refunds'),
   async successiveMembers(kafka) {
     await consume(kafka);

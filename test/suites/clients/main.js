@@ -90,6 +90,7 @@ async function runClientSuite(suite, totals) {
     target: options.target,
     kafkaVersion: suite.kafkaVersion ?? CURRENT_KAFKA,
     count: options.count ?? (isShortForm ? '10000' : '100000'),
+    isShortForm,
     pattern: options.case ?? '',
     directory,
     timeoutMs: suite.timeoutMs ?? SUITE_TIMEOUT_MS,

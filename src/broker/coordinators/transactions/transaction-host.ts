@@ -264,6 +264,11 @@ export class TransactionHost implements Coordinator {
     this.findShard(transactionalId)?.reload();
   }
 
+  /** Returns undefined unless this broker leads and has loaded the shard of the transactional id. */
+  findMetadata(transactionalId: string): TransactionMetadata | undefined {
+    return this.findShard(transactionalId)?.activeCore?.metadataById.get(transactionalId);
+  }
+
   /** Yields the metadata of each transactional id in the shards that this broker leads and has loaded. */
   *metadata(): Generator<[transactionalId: string, metadata: TransactionMetadata], void> {
     for (const { activeCore } of this.shards.all()) yield* activeCore?.metadataById ?? [];

@@ -35,6 +35,9 @@ export type ErrorEvent = Sender & {
   readonly isOfConsumer: boolean;
   /** Whether the request was a Metadata request that makes the broker create its missing topics. */
   readonly mayCreateTopics: boolean;
+  readonly transactionalId?: string | undefined;
+  /** The cause, if the request or the listener shows more than the error code does. */
+  readonly explanation?: string | undefined;
   readonly wallMs: number;
 };
 
@@ -44,6 +47,29 @@ export type SuccessEvent = Sender & {
   readonly apiKey: number;
   readonly topics: readonly string[];
   readonly group: string | null;
+  readonly transactionalId?: string | undefined;
+};
+
+/** An application has written `count` records to a dead-letter or retry topic, beginning at `offset`. */
+export type DeadLetterEvent = Sender &
+  PartitionOffset & {
+    readonly kind: 'deadLetter';
+    readonly count: number;
+    /** Whether the broker may have omitted the next writes, because there were many. */
+    readonly isPartial: boolean;
+    /** The error in the headers of the first record. */
+    readonly error: string | null;
+    readonly wallMs: number;
+  };
+
+export type TransactionEndEvent = Sender & {
+  readonly kind: 'transactionEnd';
+  readonly transactionalId: string;
+  readonly isCommit: boolean;
+  /** The topics of the transaction, without internal ones. */
+  readonly topics: readonly string[];
+  readonly startedAtMs: number;
+  readonly wallMs: number;
 };
 
 export type AutoCreatedEvent = Sender & {
@@ -73,6 +99,7 @@ export type OffsetsEvent = Sender & {
 export type WrittenEvent = OffsetsEvent & {
   readonly kind: 'written';
   readonly isTransactional: boolean;
+  readonly isOfApplication?: boolean;
 };
 
 /** `endOffset` is the high watermark at the last response with records. A size limit may have ended that response earlier. */
@@ -132,6 +159,8 @@ export type ConsumerEvent =
   | ReceivedEvent
   | GroupLeftEvent
   | ShareStartEvent
+  /** A library with the trait `skipsOffsetFetch` has named itself. */
+  | (Sender & { readonly kind: 'identified' })
   /** A group has a member again, or a commit. */
   | { readonly kind: 'groupActive'; readonly group: string }
   /** A member of a share group has acquired its first records. */
@@ -143,6 +172,10 @@ export type ClientEvent =
   | AutoCreatedEvent
   | WrittenEvent
   | WriterClosedEvent
+  | DeadLetterEvent
+  | TransactionEndEvent
+  /** A test helper has read what an application has written. */
+  | { readonly kind: 'inspected'; readonly topic: string }
   | ConsumerEvent
   | RegistryEvent
   /** A client has asked to create or to delete topics. */

@@ -4,33 +4,69 @@ import { ErrorCode, errorName } from '../../../protocol/error-codes.ts';
 import { errorMessageOf } from '../../../protocol/error-messages.ts';
 import { termsOf } from '../../../protocol/libraries/known-clients.ts';
 import { didYouMean, type Finding, missingTopicFinding } from '../why/finding.ts';
-import { clientText, formatName, formatPartition, numberText } from '../why/formatting.ts';
+import {
+  clientText,
+  formatCount,
+  formatList,
+  formatName,
+  formatPartition,
+  numberText,
+} from '../why/formatting.ts';
+import type { Abort } from './aborted-transactions.ts';
 import { type ErrorEvent, KAFKA_INITIAL_DELAY_MS, type LateMemberEvent } from './client-events.ts';
+import type { DeadLetter } from './dead-letters.ts';
 import { isDenial } from './last-errors.ts';
 import type { Misspelling } from './misspelled-topics.ts';
 import type { Skip } from './skipped-records.ts';
+import type { StrayWrite } from './stray-writes.ts';
 import type { UncommittedRecord } from './uncommitted-records.ts';
 
 const OUT_OF_RANGE =
   'the offset lies outside the log, because its record was deleted or has not been written. ' +
   'auto.offset.reset determines where the consumer resumes';
 
-export function errorFinding(error: ErrorEvent): Finding {
-  const { clientId, apiKey, errorCode, topic, group } = error;
+/** `isLast` is false if the client has had other responses since. */
+export function errorFinding(error: ErrorEvent, isLast: boolean): Finding {
+  const { clientId, errorCode, topic, group } = error;
+  const who = clientText(clientId);
+  return {
+    cause: 'lastError',
+    sentence: `${isLast ? `the last response to ${who} was` : `${who} received`} ${responseText(error)}`,
+    ...(topic && { topic }),
+    ...(group && { group }),
+    response: { clientId, error: errorName(errorCode) },
+  };
+}
+
+export function deadLetterFinding(letter: DeadLetter): Finding {
+  const { clientId, topic, count, isPartial, error, refusal } = letter;
+  const records = `${isPartial ? 'at least ' : ''}${formatCount(count, 'record')}`;
+  const fact = `${clientText(clientId)} wrote ${records} to ${formatName(topic)}`;
+  const after = refusal === null ? '' : ` after ${responseText(refusal)}`;
+  const sentence = error === null ? `${fact}${after}` : `${fact}, with the error: ${error}`;
+  return { cause: 'deadLetter', sentence, topic };
+}
+
+export function strayWriteFinding({ clientId, topic, likelyTopic }: StrayWrite): Finding {
+  const sentence = `${clientText(clientId)} wrote to ${formatName(topic)}, which no consumer reads. ${didYouMean(likelyTopic)}`;
+  return { cause: 'misspelledTopic', sentence, topic: likelyTopic };
+}
+
+export function abortFinding({ clientId, transactionalId, topics }: Abort): Finding {
+  const sentence =
+    `${clientText(clientId)} aborted the transaction of ${formatName(transactionalId)}, ` +
+    `so consumers with read_committed skip its records in ${formatList(topics.map(formatName))}`;
+  return { cause: 'abortedTransaction', sentence, transactionalId };
+}
+
+function responseText(error: ErrorEvent): string {
+  const { apiKey, errorCode, topic, group } = error;
   const subjects = [topic && `topic ${formatName(topic)}`, group && `group ${formatName(group)}`];
   const about = subjects.filter(Boolean).join(' and ');
   const name = errorName(errorCode);
-  const text = errorText(error);
+  const text = error.explanation ?? errorText(error);
   const explained = text === name ? '' : `: ${text.replace(/\.$/, '')}`;
-  return {
-    cause: 'lastError',
-    sentence:
-      `the last response to ${clientText(clientId)} was ${name}, ` +
-      `from ${apiName(apiKey)}${about && ` for ${about}`}${explained}`,
-    ...(topic && { topic }),
-    ...(group && { group }),
-    response: { clientId, error: name },
-  };
+  return `${name}, from ${apiName(apiKey)}${about && ` for ${about}`}${explained}`;
 }
 
 function errorText({ apiKey, errorCode, principal, message }: ErrorEvent): string {

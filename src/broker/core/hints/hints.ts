@@ -2,20 +2,27 @@
 import { unreachable } from '../../../base/assert.ts';
 import type { RegistryRefusal } from '../../../protocol/libraries/registry-events.ts';
 import type { ClusterFacts } from '../why/node-facts.ts';
+import { type Abort, AbortedTransactions } from './aborted-transactions.ts';
 import type {
   ClientEvent,
   ConsumerEvent,
   LateMemberEvent,
   ReceivedEvent,
 } from './client-events.ts';
+import { type DeadLetter, DeadLetters } from './dead-letters.ts';
 import { GroupReaders } from './group-readers.ts';
+import { ImpliedLookups } from './implied-lookups.ts';
 import { LastErrors, type ListedError } from './last-errors.ts';
 import { LateMembers } from './late-members.ts';
 import { MisspelledTopics, type Misspelling } from './misspelled-topics.ts';
 import { ReceivedRecords } from './received-records.ts';
 import { RegistryRefusals } from './registry-refusals.ts';
 import { type Skip, SkippedRecords } from './skipped-records.ts';
+import { type StrayWrite, StrayWrites } from './stray-writes.ts';
 import { type UncommittedRecord, UncommittedRecords } from './uncommitted-records.ts';
+
+/** A service writes a dead letter within this time of the error that has caused it. */
+const HANDLING_MS = 2000;
 
 /** `likelyTopicOf` belongs to the error's cluster, because the findings of several clusters can be merged. */
 export type LastResponse = ListedError & Pick<HintFindings, 'likelyTopicOf'>;
@@ -28,6 +35,9 @@ export type HintFindings = {
   readonly misspellings: readonly Misspelling[];
   readonly uncommitted: readonly UncommittedRecord[];
   readonly registryRefusals: readonly RegistryRefusal[];
+  readonly deadLetters: readonly DeadLetter[];
+  readonly strayWrites: readonly StrayWrite[];
+  readonly aborts: readonly Abort[];
   readonly deletedTopics: ReadonlySet<string>;
   likelyTopicOf(missingTopic: string): string | null;
 };
@@ -41,16 +51,32 @@ export class Hints {
   private readonly readers: GroupReaders = new GroupReaders();
   private readonly uncommitted: UncommittedRecords = new UncommittedRecords(this.readers);
   private readonly lateMembers: LateMembers = new LateMembers();
+  private readonly deadLetters: DeadLetters = new DeadLetters(this.received);
+  private readonly strays: StrayWrites = new StrayWrites();
+  private readonly aborts: AbortedTransactions = new AbortedTransactions(this.errors);
+  private readonly lookups: ImpliedLookups = new ImpliedLookups();
 
   add(event: ClientEvent): void {
-    const { errors, received, skips, typos, uncommitted } = this;
+    const { errors, received, skips, typos, uncommitted, deadLetters, strays, aborts } = this;
     switch (event.kind) {
       case 'error':
-        errors.onError(event);
-        typos.onError(event);
+        for (const it of [errors, typos, aborts]) it.onError(event);
+        if (event.mayCreateTopics && event.topic !== null) strays.onAutoCreated([event.topic]);
         return;
       case 'success':
-        errors.onSuccess(event);
+        for (const it of [errors, aborts]) it.onSuccess(event);
+        return;
+      case 'transactionEnd':
+        aborts.onEnd(event);
+        return;
+      case 'deadLetter': {
+        const refusal = errors.findRefusal(event.clientId, event.topic, event.wallMs - HANDLING_MS);
+        deadLetters.onDeadLetter(event, refusal ?? null);
+        return;
+      }
+      case 'inspected':
+        deadLetters.forget([event.topic]);
+        strays.onRead([event.topic]);
         return;
       case 'closed':
         errors.onClosed(event.connection, event.afterMs);
@@ -64,12 +90,14 @@ export class Hints {
         return;
       case 'deleteTopics':
         for (const it of [errors, received, skips, uncommitted]) it.onDeleteTopics(event.topics);
+        deadLetters.forget(event.topics);
         return;
       case 'autoCreated':
         typos.onAutoCreated(event);
+        strays.onAutoCreated(event.topics);
         return;
       case 'written':
-        for (const it of [received, skips, uncommitted]) it.onWritten(event);
+        for (const it of [received, skips, uncommitted, strays]) it.onWritten(event);
         errors.onUsed(event);
         typos.onIntended(event.offsets.map(({ topic }) => topic));
         return;
@@ -81,8 +109,8 @@ export class Hints {
     }
   }
 
-  /** `facts` has the cluster's topics as they are now, including those that no client has touched. */
-  findings(facts: ClusterFacts | null): HintFindings {
+  /** `facts` has the cluster's current topics, including untouched ones. `awaited` is the topic of a failed wait. */
+  findings(facts: ClusterFacts | null, awaited?: string): HintFindings {
     const topics = facts?.nodes.flatMap((it) => it.topics) ?? [];
     const likelyTopicOf = this.typos.likelyTopics(topics);
     return {
@@ -92,6 +120,9 @@ export class Hints {
       misspellings: this.typos.list(this.received.unreadTopics(topics)),
       uncommitted: this.uncommitted.list(facts),
       registryRefusals: this.registry.list(),
+      deadLetters: this.deadLetters.list(),
+      strayWrites: this.strays.list(topics, awaited),
+      aborts: this.aborts.list(),
       deletedTopics: this.errors.listDeletedTopics(),
       likelyTopicOf,
     };
@@ -100,8 +131,9 @@ export class Hints {
   /** Forgets the causes of earlier failures. */
   clearFindings(): void {
     this.registry.clear();
-    const { errors, skips, typos, uncommitted, lateMembers } = this;
-    for (const it of [errors, skips, typos, uncommitted, lateMembers]) it.clear();
+    const { errors, skips, typos, uncommitted, lateMembers, deadLetters, aborts } = this;
+    for (const it of [errors, skips, typos, uncommitted, lateMembers, deadLetters, aborts])
+      it.clear();
   }
 
   private onReceived(event: ReceivedEvent): void {
@@ -114,13 +146,19 @@ export class Hints {
   }
 
   private addConsumerEvent(event: ConsumerEvent): void {
-    const { received, skips, typos, readers, uncommitted, lateMembers } = this;
+    const { received, skips, typos, readers, uncommitted, lateMembers, lookups } = this;
+    if (event.kind === 'listedEnd' || event.kind === 'fetched')
+      for (const it of lookups.before(event)) this.addConsumerEvent(it);
     switch (event.kind) {
+      case 'identified':
+        lookups.onIdentified(event);
+        return;
       case 'join':
-        for (const it of [skips, typos, readers, uncommitted]) it.onJoin(event);
+        for (const it of [skips, typos, readers, uncommitted, lookups]) it.onJoin(event);
+        this.strays.onRead(event.topics);
         return;
       case 'committed':
-        for (const it of [skips, readers, lateMembers]) it.onCommitted(event);
+        for (const it of [skips, readers, lateMembers, lookups]) it.onCommitted(event);
         return;
       case 'listedEnd':
         skips.onListedEnd(event);
@@ -128,6 +166,7 @@ export class Hints {
       case 'fetched':
         for (const it of [skips, readers]) it.onFetched(event);
         this.errors.onUsed(event);
+        this.strays.onRead(event.offsets.map(({ topic }) => topic));
         for (const it of event.offsets) received.onStart(it.topic, it.partition, it.offset);
         return;
       case 'received':
@@ -135,6 +174,7 @@ export class Hints {
         return;
       case 'shareStart':
         skips.onShareStart(event);
+        this.strays.onRead([event.topic]);
         // The broker does not report how far a share group has read.
         received.onStart(event.topic, event.partition, Infinity);
         return;

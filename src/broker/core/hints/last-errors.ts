@@ -10,11 +10,14 @@ import {
   ENTRIES_MAX,
   type ErrorEvent,
   type OffsetsEvent,
+  type Sender,
   type SuccessEvent,
 } from './client-events.ts';
 
 const ERRORS_MAX = 200;
 const PROMPT_CLOSE_MS = 1000;
+/** A new broker creates a coordinator's topic within this time. Until then, clients retry. */
+const COORDINATOR_WAIT_MS = 2000;
 
 /** The errors after which libraries rejoin, look up a broker again, or have what they asked for. */
 const HANDLED_ERRORS: ReadonlySet<ErrorCode> = new Set([
@@ -85,6 +88,17 @@ const PRODUCER_APIS: ReadonlySet<number> = new Set([
   ApiKey.EndTxn,
 ]);
 
+/** The errors that a producer gets after another one has left a gap in its sequence or spoiled its transaction. */
+const FOLLOW_UPS: ReadonlySet<ErrorCode> = new Set([
+  ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
+  ErrorCode.INVALID_TXN_STATE,
+  ErrorCode.TRANSACTION_ABORTABLE,
+]);
+
+export function isFollowUp({ errorCode }: ErrorEvent): boolean {
+  return FOLLOW_UPS.has(errorCode);
+}
+
 export function isIgnoredApi(apiKey: number): boolean {
   return IGNORED_APIS.has(apiKey);
 }
@@ -107,13 +121,23 @@ export class LastErrors {
   /** By topic, the error of a call that has created it and is not retried. Only a later use of the topic ends it. */
   private readonly abandoned: RecentItems<ErrorEvent> = new RecentItems(ERRORS_MAX);
   private readonly deletedTopics: RecentItems<string> = new RecentItems(ENTRIES_MAX);
+  /** By client id, the last refused write outside a transaction. */
+  private readonly refusals: RecentItems<ErrorEvent> = new RecentItems(ERRORS_MAX);
+  /** By client id, since when it has found no coordinator. */
+  private readonly waitingSince: RecentItems<number> = new RecentItems(ERRORS_MAX);
 
   onError(error: ErrorEvent): void {
+    // The failed offset commit of a transaction matters only if it leads to an abort.
+    if (isHandledError(error.errorCode) || this.isTransient(error)) return;
+    const earlier = this.byConnection.find(error.connection)?.error;
+    if (earlier !== undefined && isFollowUp(error) && !isFollowUp(earlier)) return;
     // A teardown deletes topics while their clients still run, and then waits until the topics are gone.
     const isExpected =
       error.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION &&
       this.deletedTopics.find(error.topic ?? '') !== undefined;
     if (isExpected) return;
+    if (error.apiKey === ApiKey.Produce && !error.transactionalId)
+      this.refusals.put(error.clientId, error);
     this.byConnection.put(error.connection, { error, isOpen: true, hasClosedPromptly: false });
     if (error.mayCreateTopics && error.topic !== null && error.partition === null)
       if (hasTrait(error.library, 'abandonsNewTopics')) this.abandoned.put(error.topic, error);
@@ -130,6 +154,8 @@ export class LastErrors {
   }
 
   onSuccess(success: SuccessEvent): void {
+    if (success.apiKey === ApiKey.FindCoordinator) this.waitingSince.delete(success.clientId);
+    if (success.apiKey === ApiKey.Produce) this.refusals.delete(success.clientId);
     for (const last of [...this.byConnection.values()]) {
       if (hasContinued(last, success)) this.byConnection.delete(last.error.connection);
     }
@@ -153,6 +179,20 @@ export class LastErrors {
   clear(): void {
     this.byConnection.clear();
     this.abandoned.clear();
+    this.refusals.clear();
+  }
+
+  /** Returns a client's last error from Metadata, if it is recent. */
+  findLookup({ clientId }: Sender, sinceMs: number): ErrorEvent | undefined {
+    return Array.from(this.byConnection.values(), ({ error }) => error).findLast(
+      (it) => it.apiKey === ApiKey.Metadata && it.clientId === clientId && it.wallMs >= sinceMs,
+    );
+  }
+
+  /** Returns a client's last refused write to another topic, if it is recent. */
+  findRefusal(clientId: string, topic: string, sinceMs: number): ErrorEvent | undefined {
+    const error = this.refusals.find(clientId);
+    return error && error.topic !== topic && error.wallMs >= sinceMs ? error : undefined;
   }
 
   listDeletedTopics(): Set<string> {
@@ -169,6 +209,13 @@ export class LastErrors {
       ...error,
       hasClosedPromptly,
     }));
+  }
+
+  private isTransient({ errorCode, clientId, wallMs }: ErrorEvent): boolean {
+    if (errorCode !== ErrorCode.COORDINATOR_NOT_AVAILABLE) return false;
+    const sinceMs = this.waitingSince.find(clientId) ?? wallMs;
+    this.waitingSince.put(clientId, sinceMs);
+    return wallMs - sinceMs < COORDINATOR_WAIT_MS;
   }
 }
 
@@ -187,5 +234,7 @@ function hasContinued({ error, isOpen }: LastError, success: SuccessEvent): bool
     return true;
   // A test's producer often has the client id of its consumer.
   if (error.isOfConsumer && !isSameConnection && PRODUCER_APIS.has(success.apiKey)) return false;
+  // So do the producer and the consumer of a service, which commits its input although the write has failed.
+  if (error.apiKey === ApiKey.Produce && success.group !== null) return false;
   return !BACKGROUND_APIS.has(success.apiKey) && (isOpen || isSameConnection);
 }

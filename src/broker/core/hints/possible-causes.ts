@@ -16,18 +16,32 @@ import { failureFindings, withoutTeardown } from '../why/findings.ts';
 import { clientText, formatName, numberText } from '../why/formatting.ts';
 import type { ClusterFacts } from '../why/node-facts.ts';
 import { explainAll } from '../why/subjects.ts';
+import { openTransactionReason } from '../why/why-transaction.ts';
+import type { Abort } from './aborted-transactions.ts';
 import { type ErrorEvent, keyOf } from './client-events.ts';
 import {
+  abortFinding,
+  deadLetterFinding,
   errorFinding,
   lateMemberFinding,
   misspellingFinding,
   skipFinding,
+  strayWriteFinding,
   uncommittedFinding,
 } from './hint-findings.ts';
 import type { HintFindings, LastResponse } from './hints.ts';
+import { isFollowUp } from './last-errors.ts';
 import { missingTopicOf } from './misspelled-topics.ts';
 import { registryFinding, registryProblemOf } from './registry-refusals.ts';
 import type { Skip } from './skipped-records.ts';
+import {
+  hasOffsets,
+  isInputOf,
+  isSuspect,
+  openTransactions,
+  topicsOf,
+} from './transaction-causes.ts';
+import type { UncommittedRecord } from './uncommitted-records.ts';
 
 /** The number of findings that a report lists. */
 const LISTED_MAX = 5;
@@ -43,15 +57,18 @@ const SHUTDOWN_MS = 2000;
 const Rank = {
   BROKER: 0,
   STUCK: 1,
-  UNREAD: 2,
-  ERROR: 3,
-  UNCOMMITTED: 4,
-  BLOCKED: 5,
-  NEVER_COMMITTED: 6,
-  EXPECTED_ERROR: 7,
-  ADMIN_ERROR: 8,
-  TIMING: 9,
-  HARMLESS: 10,
+  DEAD_LETTER: 2,
+  UNREAD: 3,
+  ERROR: 4,
+  TRANSACTION: 5,
+  UNCOMMITTED: 6,
+  RETRIED: 7,
+  BLOCKED: 8,
+  NEVER_COMMITTED: 9,
+  EXPECTED_ERROR: 10,
+  ADMIN_ERROR: 11,
+  TIMING: 12,
+  HARMLESS: 13,
 } as const;
 
 const RANK_BY_CAUSE: Partial<Record<Cause, number>> = {
@@ -101,6 +118,14 @@ export type PossibleCause = Finding & {
   readonly withSuggestion?: () => Finding;
 };
 
+/** `holdsUp` returns whether the transaction is the reason why a record has not been committed. */
+type TransactionCause = PossibleCause & {
+  readonly abort?: Abort;
+  holdsUp(record: UncommittedRecord): boolean;
+};
+
+type NamedReason = Reason & { readonly subject: string };
+
 export type Evidence = {
   readonly hints: HintFindings;
   /** Null if no broker could be asked. */
@@ -110,6 +135,8 @@ export type Evidence = {
   readonly includesAudit: boolean;
   /** In a failed wait, a group that has never committed or is still there is a suspect, too. */
   readonly isWait?: boolean;
+  /** The topic of a failed wait. */
+  readonly awaited?: string | undefined;
   /** The age beyond which an event belongs to an earlier test. */
   readonly agoMsMax?: number;
   /** On a shared broker, the text that the names of one test's topics and groups contain. */
@@ -118,20 +145,40 @@ export type Evidence = {
 
 /** Returns the possible causes, with the likeliest first. Of equally likely ones, the latest comes first. */
 export function possibleCauses(evidence: Evidence): PossibleCause[] {
-  const { hints, isWait = false, name = '' } = evidence;
+  const { hints, isWait = false, name = '', awaited } = evidence;
   const facts = evidence.isOfOtherCluster ? null : evidence.facts;
   const existing = facts && new Set(facts.nodes.flatMap((it) => it.topics.map(({ name }) => name)));
   const isMissing = (topic: string): boolean => existing?.has(topic) === false;
   const reasons = reasonsOf(evidence);
+  const isOwn = ({ topic = '', group = '' }: Finding): boolean =>
+    topic.includes(name) || group.includes(name);
+  const transactions = transactionCauses({ ...evidence, facts }, reasons, isMissing).filter(isOwn);
+  const aborts = transactions.flatMap(({ abort }) => abort ?? []);
+  const isExplained = (error: ErrorEvent): boolean =>
+    isFollowUp(error) &&
+    aborts.some((it) => it.error && it.transactionalId === error.transactionalId);
   const found = [
+    ...hints.strayWrites.map((it) =>
+      causeOf(strayWriteFinding(it), Rank.STUCK, keyOf('noTopic', it.likelyTopic)),
+    ),
+    // A test that reads a dead letter expects it, but a service also reads its own retry topics.
+    ...hints.deadLetters
+      .filter(({ topic, isRead }) => topic !== awaited && (isWait || !isRead))
+      .filter(({ topic }) => !hints.strayWrites.some((it) => it.topic === topic))
+      .map((it) => causeOf(deadLetterFinding(it), it.isRead ? Rank.RETRIED : Rank.DEAD_LETTER)),
     ...reasons.flatMap((it) => causeOfReason(it, hints, isMissing) ?? []),
     ...hints.lateMembers.map((it) => causeOf(lateMemberFinding(it), Rank.TIMING)),
-    ...hints.errors.map((it) => causeOfError(it, rankOfError(it, hints), reasons, isMissing)),
+    ...hints.errors
+      .filter((it) => !isExplained(it))
+      .map((it) => causeOfError(it, rankOfError(it, hints), reasons, isMissing)),
+    ...transactions,
     ...hints.registryRefusals.map((it) =>
       causeOf(registryFinding(it), Rank.ERROR, registryProblemOf(it)),
     ),
     ...hints.skips.map((it) => causeOf(skipFinding(withOwnGroups(it, name)), rankOfSkip(it))),
     ...hints.uncommitted.flatMap((it) => {
+      // The offset of a transaction's input is committed with it.
+      if (transactions.some(({ holdsUp }) => holdsUp(it))) return [];
       const finding = uncommittedFinding(it);
       if (it.hasCommitted && it.leftAtMs !== null && !it.isTeardown)
         return causeOf(finding, Rank.UNCOMMITTED);
@@ -143,7 +190,7 @@ export function possibleCauses(evidence: Evidence): PossibleCause[] {
     ...hints.misspellings.map((it) =>
       causeOf(misspellingFinding(it, !isMissing(it.topic)), Rank.STUCK, keyOf('noTopic', it.topic)),
     ),
-  ].filter(({ topic = '', group = '' }) => topic.includes(name) || group.includes(name));
+  ].filter(isOwn);
   // A typo leaves records unread and its test's observer without any. Errors prove less, because tests provoke them.
   const hasTypo = found.some(({ cause }) => cause === 'misspelledTopic');
   const sorted = found
@@ -173,7 +220,8 @@ export function renderCause(cause: PossibleCause, advice: Advice): string {
 }
 
 /** Returns the id that a finding has as a possible cause. */
-export function idOf({ cause, topic, group, record, response }: Finding): string {
+export function idOf({ cause, topic, group, record, response, transactionalId }: Finding): string {
+  if (transactionalId !== undefined) return keyOf('transaction', transactionalId);
   if (cause === 'noTopic') return keyOf(cause, topic ?? group ?? '');
   if (response !== undefined) return keyOf(response.error, topic ?? group ?? response.clientId);
   // A consumer that has retried a record and then left is one problem.
@@ -183,8 +231,9 @@ export function idOf({ cause, topic, group, record, response }: Finding): string
 }
 
 /** Returns the reasons of an explanation, each with the group and the topic that it concerns. */
-export function namedReasons({ kind, name, reasons }: Explanation): Reason[] {
+export function namedReasons({ kind, name, reasons }: Explanation): NamedReason[] {
   return reasons.map((it) => ({
+    subject: keyOf(kind, name),
     ...((kind === 'group' || kind === 'topic') && { [kind]: name }),
     ...(it.record && { topic: it.record.topic }),
     ...it,
@@ -196,7 +245,7 @@ function causeOf(finding: Finding, rank: number, id: string = idOf(finding)): Po
 }
 
 /** Returns the reasons of `odradek why`. The most important one comes last. */
-function reasonsOf({ hints, facts, includesAudit, agoMsMax = Infinity }: Evidence): Reason[] {
+function reasonsOf({ hints, facts, includesAudit, agoMsMax = Infinity }: Evidence): NamedReason[] {
   if (facts === null) return [];
   const groups = facts.nodes.flatMap((it) => it.groups);
   const settling = new Set(
@@ -220,12 +269,52 @@ function reasonsOf({ hints, facts, includesAudit, agoMsMax = Infinity }: Evidenc
     .reverse();
 }
 
+/** Returns a cause for each open or aborted transaction. The error that has led to an abort takes the place of that abort. */
+function transactionCauses(
+  { hints, facts, isWait = false, awaited, name = '' }: Evidence,
+  reasons: readonly Reason[],
+  isMissing: (topic: string) => boolean,
+): TransactionCause[] {
+  const context = { uncommitted: hints.uncommitted, isWait, awaited };
+  const about = (topics: readonly string[]): Pick<Finding, 'topic'> => {
+    const topic = topics.find((it) => it === awaited) ?? topics.find((it) => it.includes(name));
+    return topic === undefined ? {} : { topic };
+  };
+  const open = openTransactions(facts, context).map(
+    (it): TransactionCause => ({
+      ...causeOf({ ...openTransactionReason(it), ...about(topicsOf(it)) }, Rank.TRANSACTION),
+      holdsUp: ({ leftAtMs }) => leftAtMs === null || hasOffsets(it),
+    }),
+  );
+  const aborted = hints.aborts
+    .filter((it) => isSuspect(it, context))
+    .map((abort): TransactionCause => {
+      const holdsUp = (it: UncommittedRecord): boolean => isInputOf(it, abort);
+      if (abort.error === null)
+        return {
+          ...causeOf({ ...abortFinding(abort), ...about(abort.topics) }, Rank.TRANSACTION),
+          abort,
+          holdsUp,
+        };
+      const error = {
+        ...abort.error,
+        hasClosedPromptly: false,
+        likelyTopicOf: hints.likelyTopicOf,
+      };
+      const cause = causeOfError(error, Rank.ERROR, reasons, isMissing, false);
+      const sentence = `${cause.sentence}; the transaction of ${formatName(abort.transactionalId)} was then aborted`;
+      return { ...cause, ...(cause.cause !== 'noTopic' && { sentence }), abort, holdsUp };
+    });
+  return [...open, ...aborted];
+}
+
 function causeOfReason(
-  reason: Reason,
+  reason: NamedReason,
   { deletedTopics, likelyTopicOf }: HintFindings,
   isMissing: (topic: string) => boolean,
 ): PossibleCause | null {
-  const { cause, topic, group, response, sentence } = reason;
+  const { cause, topic, group, response, subject } = reason;
+  if (cause === 'openTransaction' && reason.transactionalId !== undefined) return null;
   // An error response counts only if it was the client's last one, so `causeOfError` takes it.
   if (response !== undefined && cause !== 'turnedAway') return null;
   const rank = RANK_BY_CAUSE[cause] ?? Rank.BLOCKED;
@@ -239,7 +328,7 @@ function causeOfReason(
     return { ...causeOf({ ...findingOf(null), group }, rank), withSuggestion };
   }
   const isAboutOne = group !== undefined || response !== undefined || reason.record !== undefined;
-  return causeOf(reason, rank, isAboutOne ? idOf(reason) : sentence);
+  return causeOf(reason, rank, isAboutOne ? idOf(reason) : keyOf(cause, subject));
 }
 
 function causeOfError(
@@ -247,6 +336,7 @@ function causeOfError(
   rank: number,
   reasons: readonly Reason[],
   isMissing: (topic: string) => boolean,
+  isLast: boolean = true,
 ): PossibleCause {
   const { clientId, errorCode, topic, likelyTopicOf } = error;
   const isGone = errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && isMissing(topic ?? '');
@@ -258,8 +348,8 @@ function causeOfError(
     const withSuggestion = (): Finding => findingOf(likelyTopicOf(topic));
     return { ...causeOf(findingOf(null), rank), withSuggestion };
   }
-  const finding = errorFinding(error);
-  const reason = reasons.findLast((it) => explains(it, error));
+  const finding = errorFinding(error, isLast);
+  const reason = error.explanation ? undefined : reasons.findLast((it) => explains(it, error));
   return causeOf(
     { ...finding, ...reason },
     rank,

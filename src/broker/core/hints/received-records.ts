@@ -1,7 +1,12 @@
 /** Tracks which offsets of each partition have reached a consumer. Where it cannot tell, it assumes that they have. */
 import { RecentItems } from '../../../base/collections/recent-items.ts';
 import type { TopicFacts } from '../why/node-facts.ts';
-import { ENTRIES_MAX, type OffsetsEvent, type ReceivedEvent } from './client-events.ts';
+import {
+  ENTRIES_MAX,
+  type OffsetsEvent,
+  type PartitionOffset,
+  type ReceivedEvent,
+} from './client-events.ts';
 
 /** Bounds the ranges and the readers of one partition. */
 const RANGES_MAX = 100;
@@ -62,6 +67,11 @@ export class ReceivedRecords {
     if (reads === undefined) return 0;
     if (reads.offsetByReader.size > 0) return Infinity;
     return Math.max(reads.startedAt, reads.ranges.at(-1)?.end ?? 0);
+  }
+
+  hasReceived({ topic, partition, offset }: PartitionOffset): boolean {
+    const reads = this.byTopic.find(topic)?.partitions.get(partition);
+    return reads !== undefined && !hasGap(reads, offset, offset + 1);
   }
 
   /** Returns the topics with records that no consumer has received. `current` has the exact ends of the logs. */

@@ -15,12 +15,16 @@ import type { Delivery, GroupReaders } from './group-readers.ts';
 
 /** A test that misses the result of a record waits for at least this long. */
 const WAIT_MS_MIN = 1000;
+/** Stream processors restore their state from such topics, and commit no offsets in them. */
+const CHANGELOG_NAME = /^changelog__|-changelog$/;
 
 export type UncommittedRecord = {
   readonly group: string;
   readonly record: RecordPlace;
   /** Whether the group has committed in a topic of its subscription. Tests that never commit may share its id. */
   readonly hasCommitted: boolean;
+  /** When the group has first and last received records of the partition. */
+  readonly firstAtMs: number;
   readonly receivedAtMs: number;
   /** Null if the group still has a member. librdkafka keeps one alive after its application's thread has ended. */
   readonly leftAtMs: number | null;
@@ -29,7 +33,11 @@ export type UncommittedRecord = {
 };
 
 type Writers = { readonly open: Set<string>; closedAtMs: number };
-type GroupRange = ReceivedRange & { readonly group: string; readonly isOngoing: boolean };
+type GroupRange = ReceivedRange & {
+  readonly group: string;
+  readonly isOngoing: boolean;
+  readonly firstAtMs: number;
+};
 
 export class UncommittedRecords {
   private readonly readers: GroupReaders;
@@ -42,6 +50,8 @@ export class UncommittedRecords {
     ENTRIES_MAX,
   );
   private readonly subscriptions: RecentItems<readonly string[]> = new RecentItems(ENTRIES_MAX);
+  /** The topics to which any member of a group has subscribed. */
+  private readonly subscribed: RecentItems<true> = new RecentItems(ENTRIES_MAX);
 
   constructor(readers: GroupReaders) {
     this.readers = readers;
@@ -66,6 +76,7 @@ export class UncommittedRecords {
   onJoin({ group, topics }: JoinEvent): void {
     if (topics.length === 0) return;
     this.subscriptions.put(group, topics);
+    for (const topic of topics) this.subscribed.put(keyOf(group, topic), true);
     const first = this.topicsByGroup.find(group);
     if (first === 'shared') return;
     if (first === undefined) this.topicsByGroup.put(group, topics);
@@ -73,8 +84,13 @@ export class UncommittedRecords {
   }
 
   onDelivery({ group, ...range }: Delivery, isOngoing: boolean): void {
-    if (group !== null)
-      this.ranges.put(keyOf(group, range.topic, range.partition), { ...range, group, isOngoing });
+    if (group === null) return;
+    const key = keyOf(group, range.topic, range.partition);
+    const known = this.ranges.find(key);
+    // A member can also read topics outside its subscription, such as the changelog of a table.
+    if (known === undefined && this.isForeign(group, range.topic)) return;
+    const firstAtMs = known?.offset === range.offset ? known.firstAtMs : range.wallMs;
+    this.ranges.put(key, { ...range, group, isOngoing, firstAtMs });
   }
 
   onDeleteTopics(topics: readonly string[]): void {
@@ -121,6 +137,12 @@ export class UncommittedRecords {
     return writers.closedAtMs >= wallMs && writers.closedAtMs - wallMs < WAIT_MS_MIN;
   }
 
+  private isForeign(group: string, topic: string): boolean {
+    return (
+      this.subscriptions.find(group) !== undefined && !this.subscribed.find(keyOf(group, topic))
+    );
+  }
+
   private leftBehindIn(range: GroupRange): UncommittedRecord[] {
     const left = this.readers.findDeparture(range.group);
     return left === undefined ? [] : this.uncommittedIn(range, left.offsets, left.wallMs);
@@ -133,6 +155,7 @@ export class UncommittedRecords {
   ): UncommittedRecord[] {
     const { group, topic, partition, endOffset } = range;
     const committed = offsets.find((it) => it.topic === topic && it.partition === partition);
+    if (committed === undefined && CHANGELOG_NAME.test(topic)) return [];
     const offset = Math.max(range.offset, committed?.offset ?? 0);
     // Most consumers never commit the offset of a transaction's marker.
     const markerCount = this.transactionalTopics.find(topic) ? 1 : 0;
@@ -145,6 +168,7 @@ export class UncommittedRecords {
         group,
         record: { topic, partition, offset },
         hasCommitted,
+        firstAtMs: range.firstAtMs,
         receivedAtMs: range.wallMs,
         leftAtMs,
         isTeardown: this.isTeardown(range),

@@ -40,10 +40,16 @@ function because(why: string, cause: Cause = 'refused'): ErrorExplainer {
   return (_view, { message }) => ({ cause, why: message === null ? why : `${why}: ${message}` });
 }
 
-const FENCED: ErrorExplainer = because(
+const REPLACED: ErrorExplainer = because(
   'the producer was fenced: another producer uses its transactional id, or its transaction timed out and was aborted',
   'fenced',
 );
+const NOT_CURRENT: ErrorExplainer = because(
+  'the producer was fenced: it sent a producer id or epoch that its transactional id does not have (a new producer sends -1)',
+  'fenced',
+);
+const FENCED: ErrorExplainer = (view, refusal) =>
+  (refusal.api === 'InitProducerId' ? NOT_CURRENT : REPLACED)(view, refusal);
 
 /**
  * Maps each error code that indicates a blocked client to the function that explains it. Other errors are routine: the

@@ -26,6 +26,7 @@ export type Finding<Cause extends string = string> = {
   readonly sentence: string;
   readonly topic?: string;
   readonly group?: string;
+  readonly transactionalId?: string;
   /** The offset that the sentence names, at which a consumer is stuck or resumes. The log may have no record there. */
   readonly record?: RecordPlace;
   /** Set if the offset of `record` lies outside the log. */

@@ -142,6 +142,7 @@ export function transactionReason(view: WhyView, facts: PartitionFacts): Reason 
     cause: 'openTransaction',
     sentence,
     ...recordAt(view, { topic, partition, offset: led.lastStableOffset }),
+    ...(open?.transactionalId && { transactionalId: open.transactionalId }),
     ...(open?.openMs != null && { lastedMs: open.openMs }),
   };
 }

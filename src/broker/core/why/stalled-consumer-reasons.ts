@@ -79,11 +79,14 @@ export function pausedReason(
   const unread = lagOf(view, place, Math.max(offset ?? 0, leftOut?.offset ?? 0));
   if (unread === 0) return null;
   // Without a known position the lag is omitted, because a new consumer may start at the end of the log.
-  const left = isKnown ? `, with ${formatCount(unread, 'unread record')}` : '';
-  const since = leftOut === undefined ? 'yet' : `for ${durationText(leftOut.agoMs)}`;
+  const noun = leftOut === undefined ? 'uncommitted record' : 'unread record';
+  const left = isKnown ? `, with ${formatCount(unread, noun)}` : '';
   const name = formatPartition(place.topic, place.partition);
+  // The member may have fetched the partition on a connection that has closed since.
   const sentence =
-    `${who} has not fetched ${name} ${since}${left}: ` +
-    'the application has paused the partition, or is still processing earlier records from it';
+    leftOut === undefined
+      ? `${who} is not fetching ${name}${left}: the application has paused the partition, or has stopped reading`
+      : `${who} has not fetched ${name} for ${durationText(leftOut.agoMs)}${left}: ` +
+        'the application has paused the partition, or is still processing earlier records from it';
   return { cause: 'notAskedFor', sentence };
 }

@@ -1,4 +1,5 @@
 /** Explains the problems of a topic's partitions that affect all of its consumers and producers. */
+import { GROUP_METADATA_TOPIC_NAME } from '../../../base/internal-topics.ts';
 import { type Explanation, explanation, type Reason } from './explanation.ts';
 import { formatCount, formatName } from './formatting.ts';
 import type { AuditFact } from './node-facts.ts';
@@ -19,7 +20,12 @@ export function whyTopic(
   const reasons = Array.from({ length: count }, (_, partition) => {
     const facts = view.findPartition(topic, partition);
     if (facts === undefined) return null;
-    return offlineReason(facts) ?? replicationReason(facts) ?? transactionReason(view, facts);
+    const problem = offlineReason(facts) ?? replicationReason(facts);
+    // No application reads the offsets topic, and the transaction has an explanation of its own.
+    const isExplained =
+      topic === GROUP_METADATA_TOPIC_NAME &&
+      view.findOpenTransaction(topic, partition)?.transactionalId != null;
+    return problem ?? (isExplained ? null : transactionReason(view, facts));
   });
   const offline = reasons.filter((it) => it?.cause === 'noLeader');
   const standing = `${formatName(topic)} is not blocked: ${formatCount(count, 'partition')} with a leader`;

@@ -1,4 +1,5 @@
 /** Explains why a transaction has not completed. */
+import { isInternalTopic } from '../../../base/internal-topics.ts';
 import { type Explanation, explanation, type Reason } from './explanation.ts';
 import { formatCount, formatList, formatName, formatPartition } from './formatting.ts';
 import { offlineReason, transactionTimesText } from './partition-reasons.ts';
@@ -18,17 +19,22 @@ export function whyTransaction(view: WhyView, transaction: TransactionFacts): Ex
   return explanation('transaction', transactionalId, [reason], standing, topics);
 }
 
+export function openTransactionReason(transaction: TransactionFacts): Reason {
+  const { transactionalId, openMs, endsInMs, partitions } = transaction;
+  const names = partitions
+    .filter(({ topic }) => !isInternalTopic(topic))
+    .map(({ topic, partition }) => formatPartition(topic, partition));
+  const where = names.length === 0 ? '' : ` in ${formatList(names)}`;
+  const sentence =
+    `${formatName(transactionalId)} has a transaction${where}${transactionTimesText(openMs, endsInMs)}: ` +
+    'consumers with read_committed wait until its producer commits or aborts it';
+  return { cause: 'openTransaction', sentence, transactionalId, lastedMs: openMs ?? 0 };
+}
+
 function transactionReason(view: WhyView, transaction: TransactionFacts): Reason | null {
-  const { transactionalId, state, openMs, endsInMs, partitions } = transaction;
+  const { transactionalId, state, openMs, partitions } = transaction;
   const who = formatName(transactionalId);
-  const names = partitions.map(({ topic, partition }) => formatPartition(topic, partition));
-  if (state === 'Ongoing') {
-    const where = names.length === 0 ? '' : ` in ${formatList(names)}`;
-    const sentence =
-      `${who} has a transaction${where}${transactionTimesText(openMs, endsInMs)}: ` +
-      'consumers with read_committed wait until its producer commits or aborts it';
-    return { cause: 'openTransaction', sentence, lastedMs: openMs ?? 0 };
-  }
+  if (state === 'Ongoing') return openTransactionReason(transaction);
   if (!state.startsWith('Prepare')) return null;
   const outcome = state === 'PrepareCommit' ? 'is committing' : 'is aborting';
   const out = partitions.flatMap(({ topic, partition }) => {
@@ -38,6 +44,6 @@ function transactionReason(view: WhyView, transaction: TransactionFacts): Reason
   const why = out[0] === undefined ? '' : `: ${out[0].sentence}`;
   const sentence =
     `the transaction of ${who} ${outcome} and is waiting for markers to be written to ` +
-    `${formatCount(names.length, 'partition')}${why}`;
+    `${formatCount(partitions.length, 'partition')}${why}`;
   return { cause: 'markersUnderWay', sentence, lastedMs: openMs ?? 0 };
 }

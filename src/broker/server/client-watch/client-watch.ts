@@ -15,9 +15,11 @@ import {
   type DeleteTopicsRequest,
   deleteTopics,
 } from '../../../protocol/generated/delete-topics.ts';
+import type { EndTxnRequest } from '../../../protocol/generated/end-txn.ts';
 import type { FetchRequest } from '../../../protocol/generated/fetch.ts';
 import type { FindCoordinatorRequest } from '../../../protocol/generated/find-coordinator.ts';
 import { readResponseHeader } from '../../../protocol/generated/headers.ts';
+import type { InitProducerIdRequest } from '../../../protocol/generated/init-producer-id.ts';
 import type {
   JoinGroupRequest,
   JoinGroupResponse,
@@ -28,15 +30,17 @@ import type {
 } from '../../../protocol/generated/list-offsets.ts';
 import type { MetadataRequest, MetadataResponse } from '../../../protocol/generated/metadata.ts';
 import type { OffsetFetchResponse } from '../../../protocol/generated/offset-fetch.ts';
-import type { ProduceRequest } from '../../../protocol/generated/produce.ts';
+import type { ProduceRequest, ProduceResponse } from '../../../protocol/generated/produce.ts';
 import type { ShareFetchResponse } from '../../../protocol/generated/share-fetch.ts';
 import type { StreamsGroupHeartbeatRequest } from '../../../protocol/generated/streams-group-heartbeat.ts';
+import { hasTrait } from '../../../protocol/libraries/known-clients.ts';
 import { LATEST_TIMESTAMP } from '../../../protocol/list-offsets-timestamps.ts';
 import { ProtocolError } from '../../../protocol/protocol-error.ts';
 import { WireReader } from '../../../protocol/wire-reader.ts';
 import type { ReplySlot } from '../../connections/connection.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { GroupHost } from '../../coordinators/groups/group-host.ts';
+import type { TransactionHost } from '../../coordinators/transactions/transaction-host.ts';
 import { readSubscribedTopics } from '../../core/group/subscription.ts';
 import {
   type ClientEventListener,
@@ -46,13 +50,19 @@ import {
 import type { NodeView } from '../../node/node-view.ts';
 import type { Partition } from '../../replication/partition.ts';
 import type { PartitionTable } from '../../replication/partition-table.ts';
+import { DeadLetterWatch } from './dead-letter-watch.ts';
 import { finishDeliveries, noteDelivery } from './deliveries.ts';
 import { GroupPresence } from './group-presence.ts';
 import { GroupStarts, type Joiner } from './group-starts.ts';
 import { Outcomes } from './outcomes.ts';
+import { TransactionWatch } from './transaction-watch.ts';
 import { WatchedConnection } from './watched-connection.ts';
 
-type WatchPorts = NodeView & { readonly partitions: PartitionTable; readonly groups: GroupHost };
+type WatchPorts = NodeView & {
+  readonly partitions: PartitionTable;
+  readonly groups: GroupHost;
+  readonly transactions: TransactionHost;
+};
 
 const GROUP_KEY_TYPE = 0;
 /** The forwarded APIs whose responses are decoded. */
@@ -69,6 +79,8 @@ export class ClientWatch {
   private readonly outcomes: Outcomes;
   private readonly groupStarts: GroupStarts;
   private readonly presence: GroupPresence;
+  private readonly deadLetters: DeadLetterWatch;
+  private readonly transactions: TransactionWatch;
 
   constructor(broker: WatchPorts, emit: ClientEventListener) {
     this.broker = broker;
@@ -76,6 +88,8 @@ export class ClientWatch {
     this.outcomes = new Outcomes(broker, emit);
     this.groupStarts = new GroupStarts(broker);
     this.presence = new GroupPresence(broker, emit);
+    this.deadLetters = new DeadLetterWatch(broker, emit);
+    this.transactions = new TransactionWatch(broker, emit);
   }
 
   onRequest(context: RequestContext, request: object): void {
@@ -89,7 +103,7 @@ export class ClientWatch {
     from.principal = requester.principal;
     from.group = null;
     from.onResponse = null;
-    if (apiKey === ApiKey.Produce) this.onProduce(from, request as ProduceRequest);
+    if (apiKey === ApiKey.Produce) this.onProduce(from, context.ticket, request as ProduceRequest);
     else if (apiKey === ApiKey.CreateTopics) this.onCreateTopics(request as CreateTopicsRequest);
     else if (apiKey === ApiKey.DeleteTopics) this.onDeleteTopics(request as DeleteTopicsRequest);
     else if (apiKey === ApiKey.OffsetCommit && !from.isApplication)
@@ -106,6 +120,8 @@ export class ClientWatch {
   onResponse(slot: ReplySlot, response: object, hasErrors: boolean): void {
     const from = this.connections.get(slot.connectionId);
     if (from === undefined || !from.isApplication) return;
+    if (from.deadLetters.length > 0 && slot.apiKey === ApiKey.Produce)
+      this.deadLetters.onResponse(from, slot.ticket, response as ProduceResponse);
     from.onResponse?.(response as never);
     from.onResponse = null;
     // Responses to Produce requests overlap, so a fault may have changed a later one since.
@@ -131,6 +147,7 @@ export class ClientWatch {
   onDelivery(connectionId: number, partition: Partition, offset: number): void {
     const from = this.connections.get(connectionId);
     if (from?.isApplication) noteDelivery(from, partition, offset, this.broker.wallMs, this.emit);
+    else if (from !== undefined) this.deadLetters.onInspected(partition);
   }
 
   onShareStart(group: string, { topic, partitionIndex }: Partition, offset: number): void {
@@ -163,9 +180,20 @@ export class ClientWatch {
       return;
     }
     from.group = (request as { groupId?: string }).groupId || null;
+    from.transactionalId = (request as { transactionalId?: string }).transactionalId || undefined;
     from.isOfConsumer ||= from.group !== null;
     if (from.group !== null) this.onGroupRequest(from, context.apiKey, from.group, request);
     switch (context.apiKey) {
+      case ApiKey.ApiVersions:
+        if (hasTrait(from.library, 'skipsOffsetFetch'))
+          this.emit({ kind: 'identified', ...from.sender });
+        return;
+      case ApiKey.InitProducerId:
+        this.transactions.onInitProducerId(from, request as InitProducerIdRequest);
+        return;
+      case ApiKey.EndTxn:
+        this.transactions.onEndTxn(from, request as EndTxnRequest);
+        return;
       case ApiKey.Metadata:
         this.onMetadata(from, request as MetadataRequest);
         return;
@@ -240,16 +268,24 @@ export class ClientWatch {
     };
   }
 
-  private onProduce(from: WatchedConnection, { topicData, transactionalId }: ProduceRequest): void {
+  private onProduce(from: WatchedConnection, ticket: number, request: ProduceRequest): void {
+    const { topicData, transactionalId, acks } = request;
+    from.transactionalId = transactionalId ?? undefined;
     let offsets: PartitionOffset[] | undefined;
     for (const { name, topicId, partitionData } of topicData) {
-      for (const { index } of partitionData) {
+      for (const { index, records } of partitionData) {
         const it = this.findPartition(name, topicId, index);
-        if (it?.log == null || it.leaderId !== this.broker.nodeId || from.written.has(it)) continue;
-        from.written.add(it);
-        from.writtenTopics.put(it.topic, it.topic);
-        offsets ??= [];
-        offsets.push({ topic: it.topic, partition: index, offset: it.log.logEndOffset });
+        if (it?.log == null || it.leaderId !== this.broker.nodeId) continue;
+        let isWatched = from.written.get(it);
+        if (isWatched === undefined) {
+          isWatched = from.isApplication && this.deadLetters.onFirstWrite(it);
+          from.written.set(it, isWatched);
+          from.writtenTopics.put(it.topic, it.topic);
+          offsets ??= [];
+          offsets.push({ topic: it.topic, partition: index, offset: it.log.logEndOffset });
+        }
+        if (isWatched && records !== null)
+          this.deadLetters.onBatch(from, acks === 0 ? null : ticket, it, records);
       }
     }
     if (offsets === undefined) return;
@@ -258,6 +294,7 @@ export class ClientWatch {
       ...from.sender,
       offsets,
       isTransactional: transactionalId !== null,
+      isOfApplication: from.isApplication,
     });
   }
 

@@ -35,11 +35,14 @@ export class GroupStarts {
     // Members with different topics get the same partitions in any order.
     const competes = ({ subscribedTopics }: MemberStatus): boolean =>
       topics.length === 0 || subscribedTopics.some((it) => topics.includes(it));
-    const hasFirst = groups
-      .statusOf(group, nowMs, wallMs)
-      ?.members.some(
-        (it) => first.memberIds.includes(it.memberId) && !it.hasDisconnected && competes(it),
-      );
-    return hasFirst === true ? Math.round(nowMs - first.atMs) : null;
+    const status = groups.statusOf(group, nowMs, wallMs);
+    const rivals = status?.members.filter(
+      (it) => first.memberIds.includes(it.memberId) && !it.hasDisconnected && competes(it),
+    );
+    if (!rivals?.length) return null;
+    // No delay helps if there is one partition to share, or if the test has let the first member finish some records.
+    const partitions = rivals.flatMap((it) => it.assignment.flatMap((it) => it.partitions));
+    if (partitions.length === 1 || status!.offsets.length > 0) return null;
+    return Math.round(nowMs - first.atMs);
   }
 }

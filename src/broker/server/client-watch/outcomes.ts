@@ -1,8 +1,10 @@
 /** Reports the errors in responses, and the successes that may show a client to have recovered from one. */
 import { ApiKey } from '../../../protocol/api-keys.ts';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { hasTrait } from '../../../protocol/libraries/known-clients.ts';
 import { type ClientEventListener, keyOf } from '../../core/hints/client-events.ts';
 import { isHandledError, isIgnoredApi } from '../../core/hints/last-errors.ts';
+import { securityProtocolText } from '../../core/why/formatting.ts';
 import type { NodeView } from '../../node/node-view.ts';
 import { errorsIn, type LocatedError, successfulTopics } from '../response-errors.ts';
 import type { WatchedConnection } from './watched-connection.ts';
@@ -13,6 +15,15 @@ const MESSAGE_CHARS_MAX = 200;
 const REPEAT_MS = 1000;
 /** A client that retries without a backoff yields one event in this time. */
 const SAME_ERROR_MS = 50;
+const ZERO_ID =
+  'it sent producer id 0 and epoch 0, which its transactional id does not have. A new producer must send -1 for both';
+
+/** A consumer rejoins after these errors, but a producer has to abort its transaction. */
+function forcesAbort(apiKey: number, { errorCode }: LocatedError): boolean {
+  const isStale =
+    errorCode === ErrorCode.UNKNOWN_MEMBER_ID || errorCode === ErrorCode.ILLEGAL_GENERATION;
+  return isStale && apiKey === ApiKey.TxnOffsetCommit;
+}
 
 export class Outcomes {
   private readonly node: NodeView;
@@ -28,7 +39,9 @@ export class Outcomes {
     if (!hasErrors && this.errorCount === 0 && this.node.image.brokers.size === 1) return;
     if (isIgnoredApi(apiKey)) return;
     const error = hasErrors
-      ? errorsIn(apiKey, response).find((it) => !isHandledError(it.errorCode))
+      ? errorsIn(apiKey, response).find(
+          (it) => !isHandledError(it.errorCode) || forcesAbort(apiKey, it),
+        )
       : undefined;
     if (error === undefined) this.onSuccess(from, apiKey, response);
     else this.onError(from, apiKey, error);
@@ -57,6 +70,8 @@ export class Outcomes {
       wallMs: this.node.wallMs,
       isOfConsumer: from.isOfConsumer,
       mayCreateTopics: apiKey === ApiKey.Metadata && from.mayCreateTopics,
+      transactionalId: from.transactionalId,
+      explanation: this.explain(from, apiKey, error),
       isRetriedHere:
         apiKey === ApiKey.Metadata && hasOneBroker && hasTrait(from.library, 'keepsConnection'),
     });
@@ -74,8 +89,22 @@ export class Outcomes {
     const topics = successfulTopics(apiKey, response, TOPICS_MAX).flatMap(
       (it) => this.topicOf(it) ?? [],
     );
-    const { sender, principal, group } = from;
-    this.emit({ kind: 'success', ...sender, principal, apiKey, topics, group });
+    const { sender, principal, group, transactionalId } = from;
+    this.emit({ kind: 'success', ...sender, principal, apiKey, topics, group, transactionalId });
+  }
+
+  private explain(
+    from: WatchedConnection,
+    apiKey: number,
+    { errorCode }: LocatedError,
+  ): string | undefined {
+    const isFenced = errorCode === ErrorCode.PRODUCER_FENCED;
+    if (apiKey === ApiKey.InitProducerId && isFenced && from.hasZeroProducerId) return ZERO_ID;
+    if (apiKey !== ApiKey.SaslHandshake || errorCode !== ErrorCode.ILLEGAL_SASL_STATE)
+      return undefined;
+    const listener = this.node.config.listeners.find(({ name }) => name === from.listenerName);
+    if (listener === undefined || listener.securityProtocol.startsWith('SASL_')) return undefined;
+    return `listener ${listener.name} has no SASL${securityProtocolText([listener], listener.name)}`;
   }
 
   private topicOf({ topic, topicId }: Pick<LocatedError, 'topic' | 'topicId'>): string | null {

@@ -10,8 +10,19 @@ import {
   libraryNamed,
 } from '../../../protocol/libraries/known-clients.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
-import { ENTRIES_MAX, type PartitionOffset, type Sender } from '../../core/hints/client-events.ts';
+import {
+  type DeadLetterEvent,
+  ENTRIES_MAX,
+  type PartitionOffset,
+  type Sender,
+} from '../../core/hints/client-events.ts';
 import type { Partition } from '../../replication/partition.ts';
+
+type PendingDeadLetter = {
+  readonly ticket: number;
+  readonly topicId: string;
+  readonly event: DeadLetterEvent;
+};
 
 export class WatchedConnection {
   private readonly connection: string;
@@ -37,7 +48,15 @@ export class WatchedConnection {
   hasHadMetadata: boolean = false;
   /** By API key, the broker's count of errors and the time when a success was last reported. */
   readonly successes: ({ errorCount: number; atMs: number } | undefined)[] = [];
-  readonly written: WeakSet<Partition> = new WeakSet();
+  /** For each partition that the connection has written to, whether that may hold dead letters. */
+  readonly written: WeakMap<Partition, boolean> = new WeakMap();
+  /** The dead letters whose Produce request has no response yet. */
+  deadLetters: PendingDeadLetter[] = [];
+  /** The transactional id in the latest request. */
+  transactionalId: string | undefined = undefined;
+  /** Whether its last InitProducerId request had 0 as the producer id and as the epoch. */
+  hasZeroProducerId: boolean = false;
+  readonly listenerName: string;
   readonly writtenTopics: RecentItems<string> = new RecentItems(ENTRIES_MAX);
   /** The lowest offset that the connection has fetched from each partition. */
   readonly fetched: WeakMap<Partition, number> = new WeakMap();
@@ -53,6 +72,7 @@ export class WatchedConnection {
 
   constructor(nodeId: number, context: RequestContext, request: object) {
     this.connection = `${nodeId}/${context.requester.connectionId}`;
+    this.listenerName = context.requester.listenerName;
     this.identify(context, request);
   }
 

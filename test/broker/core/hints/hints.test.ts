@@ -1,6 +1,7 @@
 /** The rules of the hints for orders of events that a real client produces only now and then. */
 import { expect, it } from 'vitest';
-import type { ClientEvent } from '../../../../src/broker/core/hints/client-events.ts';
+import type { ClientEvent, ErrorEvent } from '../../../../src/broker/core/hints/client-events.ts';
+import { errorInHeaders } from '../../../../src/broker/core/hints/dead-letters.ts';
 import { Hints } from '../../../../src/broker/core/hints/hints.ts';
 import { possibleCauses } from '../../../../src/broker/core/hints/possible-causes.ts';
 import { ApiKey } from '../../../../src/protocol/api-keys.ts';
@@ -252,4 +253,77 @@ it('puts a refused write first if it has ended a consumer', () => {
     refused('images', ApiKey.Produce, ErrorCode.MESSAGE_TOO_LARGE, 5, 900),
   );
   expect(causes[0]).toContain('salaries');
+});
+
+it.each([
+  ['another client', 'reports', 1],
+  ['its own client', 'shop', 0],
+])('counts a last error after the same request of %s has succeeded', (_, clientId, count) => {
+  const [error] = refused('images', ApiKey.Produce, ErrorCode.MESSAGE_TOO_LARGE, 0);
+  const success: ClientEvent = {
+    kind: 'success',
+    ...from('other'),
+    clientId,
+    principal: 'User:shop',
+    apiKey: ApiKey.Produce,
+    topics: ['images'],
+    group: null,
+  };
+  expect(causesOf(error!, success)).toHaveLength(count);
+});
+
+it.each([
+  [500, 0],
+  [5000, 1],
+])('counts a coordinator that has been unavailable for %i ms', (wallMs, count) => {
+  const at = (ms: number): ClientEvent[] =>
+    refused('a', ApiKey.FindCoordinator, ErrorCode.COORDINATOR_NOT_AVAILABLE, 0, ms);
+  expect(causesOf(at(0), at(wallMs))).toHaveLength(count);
+});
+
+it("keeps a producer's first error when that has left a gap in its sequence", () => {
+  const [first] = refused('images', ApiKey.Produce, ErrorCode.MESSAGE_TOO_LARGE, 0);
+  const [next] = refused('images', ApiKey.Produce, ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, 0);
+  expect(causesOf(first!, next!)).toEqual([expect.stringContaining('MESSAGE_TOO_LARGE')]);
+});
+
+it('does not expect a commit in a topic outside the subscription', () => {
+  const place = { topic: 'totals', partition: 0 };
+  const ranges = [{ ...place, offset: 0, endOffset: 2, wallMs: 100 }];
+  const restore: ClientEvent[] = [
+    { kind: 'committed', ...from('own'), group: 'own', offsets: [{ ...place, offset: -1 }] },
+    { kind: 'fetched', ...from('own'), offsets: [{ ...place, offset: 0 }] },
+    { kind: 'received', ...from('own'), ranges, isOngoing: true },
+  ];
+  expect(causesOfTest('', started('own', 0), restore, left('own', 0))).toEqual([]);
+});
+
+it.each([
+  ['kafka_dlt-exception-message', 'boom'],
+  ['__connect.errors.exception.message', 'boom'],
+  ['__streams.errors.message', 'boom'],
+  ['dead-letter-reason', 'boom'],
+  ['x-error', 'boom'],
+  ['errorMessage', 'boom'],
+  ['dlq.error.class', 'boom'],
+  ['kafka_dlt-exception-stacktrace', null],
+  ['error-count', null],
+  ['traceparent', null],
+])('finds in the header %s the error %s', (key, error) => {
+  expect(errorInHeaders([{ key, value: Buffer.from('boom') }])).toBe(error);
+});
+
+it('names the missing topic, and not the refused abort of a transaction that has not begun', () => {
+  const failed = (connection: string, apiKey: number, errorCode: ErrorCode) => ({
+    ...(refused(connection, apiKey, errorCode, 0)[0] as ErrorEvent),
+    partition: null,
+  });
+  const id = { transactionalId: 'billing-tx' };
+  const end = { ...id, isCommit: false, topics: [], startedAtMs: 0, wallMs: 0 };
+  const causes = causesOf(
+    failed('invoice', ApiKey.Metadata, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION),
+    { kind: 'transactionEnd', ...from('coordinator'), ...end },
+    { ...failed('coordinator', ApiKey.EndTxn, ErrorCode.INVALID_TXN_STATE), ...id, topic: null },
+  );
+  expect(causes).toEqual([expect.stringMatching(/^client shop requested topic invoice, /)]);
 });

@@ -6,6 +6,7 @@ import { root, run } from '../../../support/run.js';
 import { until } from '../../../support/until.js';
 import { go, python } from '../installed.js';
 import { tryCase } from '../run-case.js';
+import { runServiceHints } from './service-hints.js';
 
 const timeoutMs = 120_000;
 
@@ -30,6 +31,7 @@ export async function runHintsSuite(context, readers) {
     await tryCase(context, call, () => checkCall(call, succeeds));
   for (const reader of readers)
     await tryCase(context, `${reader[0]}-skips`, () => checkSkips(reader));
+  await runServiceHints(context);
 }
 
 function runCall(call, options, exitCode) {

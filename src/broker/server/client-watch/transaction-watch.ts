@@ -1,0 +1,56 @@
+/** Reports aborts, and the commits that may make up for one. A producer that only commits yields no event. */
+import { RecentItems } from '../../../base/collections/recent-items.ts';
+import { isInternalTopic } from '../../../base/internal-topics.ts';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+import type { EndTxnRequest, EndTxnResponse } from '../../../protocol/generated/end-txn.ts';
+import type { InitProducerIdRequest } from '../../../protocol/generated/init-producer-id.ts';
+import type { TransactionHost } from '../../coordinators/transactions/transaction-host.ts';
+import { type ClientEventListener, ENTRIES_MAX } from '../../core/hints/client-events.ts';
+import { TransactionStatus } from '../../core/transaction/transaction-hard.ts';
+import type { NodeView } from '../../node/node-view.ts';
+import type { WatchedConnection } from './watched-connection.ts';
+
+/** The number of commits that are reported after an abort. */
+const COMMITS_MAX = 100;
+
+type Ports = NodeView & { readonly transactions: TransactionHost };
+
+export class TransactionWatch {
+  private readonly broker: Ports;
+  private readonly emit: ClientEventListener;
+  private readonly commitsLeft: RecentItems<number> = new RecentItems(ENTRIES_MAX);
+
+  constructor(broker: Ports, emit: ClientEventListener) {
+    this.broker = broker;
+    this.emit = emit;
+  }
+
+  onEndTxn(from: WatchedConnection, { transactionalId, committed }: EndTxnRequest): void {
+    const left = committed ? (this.commitsLeft.find(transactionalId) ?? 0) : Infinity;
+    if (left === 0) return;
+    const { wallMs, transactions } = this.broker;
+    const metadata = transactions.findMetadata(transactionalId);
+    const open = metadata?.status === TransactionStatus.ONGOING ? metadata : undefined;
+    const topics = open?.topics.map(({ topic }) => topic).filter((it) => !isInternalTopic(it));
+    from.onResponse = ({ errorCode }: EndTxnResponse) => {
+      const hasEnded = errorCode === ErrorCode.NONE;
+      // A transaction whose first write has failed has not begun, so its abort is refused.
+      if (!hasEnded && (committed || errorCode !== ErrorCode.INVALID_TXN_STATE)) return;
+      this.commitsLeft.put(transactionalId, Math.min(left - 1, COMMITS_MAX));
+      this.emit({
+        kind: 'transactionEnd',
+        ...from.sender,
+        transactionalId,
+        isCommit: committed,
+        topics: topics ?? [],
+        startedAtMs: open?.startTimestampMs ?? wallMs,
+        wallMs,
+      });
+    };
+  }
+
+  /** Epoch 0 of producer id 0 is what a client sends that has left both fields at zero. */
+  onInitProducerId(from: WatchedConnection, request: InitProducerIdRequest): void {
+    from.hasZeroProducerId = request.producerId === 0 && request.producerEpoch === 0;
+  }
+}

@@ -1,0 +1,110 @@
+/** The causes for a service with dead letters and transactions, in a failed wait, in a report and in `odradek run`. */
+import { once } from 'node:events';
+import { createRequire } from 'node:module';
+import { fileURLToPath } from 'node:url';
+import { afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { startTestBroker, startTestCluster, type TestBroker } from '../../../src/testing/index.ts';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
+import { buildProgram, killAll, Odradek } from '../program-process.ts';
+
+const PROGRAMS = fileURLToPath(new URL('service-programs.cjs', import.meta.url));
+const { programs } = createRequire(import.meta.url)(PROGRAMS);
+const topics = { orders: {}, invoices: {} };
+const DEAD_LETTER =
+  /^client shop wrote 1 record to orders.DLT, with the error: no price for sku 7$/;
+const ABORTED =
+  /^client shop .*MESSAGE_TOO_LARGE.*; the transaction of billing-tx was then aborted$/;
+const cwd = temporaryDirectory();
+
+beforeAll(buildProgram);
+afterEach(killAll);
+
+function causesIn(text: string): string[] {
+  return text.split('Possible causes:\n  ')[1]?.trimEnd().split('\n  ') ?? [];
+}
+
+function failWait(kafka: Pick<TestBroker, 'records'>, topic = 'invoices'): Promise<string> {
+  return kafka.records(topic, { count: 5, timeoutMs: 50 }).then(String, (it) => it.message);
+}
+
+async function causesOfRun(name: string): Promise<string[]> {
+  const command = [process.execPath, '--no-warnings', PROGRAMS, name];
+  const words = ['run', '--topic', 'orders', '--topic', 'invoices', '--', ...command];
+  const program = new Odradek(words, { cwd, stdio: 'pipe' });
+  expect(await once(program.child, 'close')).toEqual([1, null]);
+  expect(program.output).not.toContain('node:internal');
+  return causesIn(program.output);
+}
+
+describe.each<[string, RegExp | null]>([
+  ['deadLetter', DEAD_LETTER],
+  ['refusedThenDeadLetter', /^client shop wrote 1 record to orders-dlq after MESSAGE_TOO_LARGE, /],
+  ['refusedThenCommitted', /for invoices-0 .*MESSAGE_TOO_LARGE/],
+  ['refusedDeadLetter', /for orders.DLT-0 .*MESSAGE_TOO_LARGE/],
+  [
+    'similarTopic',
+    /^client shop wrote to invoice, which no consumer reads. Did you mean invoices\?$/,
+  ],
+  ['refusedThenAborted', ABORTED],
+  ['aborted', /^client shop aborted the transaction of billing-tx, .* in invoices$/],
+  ['forgottenCommit', /^billing-tx has a transaction in invoices-0, open for /],
+  ['saslWithoutSasl', /has no SASL; its clients need security.protocol=PLAINTEXT$/],
+  ['http', /HTTP.*; its clients need security.protocol=PLAINTEXT/],
+  ['committed', null],
+  ['abortedThenCommitted', null],
+  ['otherOutputs', null],
+  ['changelog', null],
+  ['shortRun', null],
+])('the program %s', (name, cause) => {
+  const expected = cause === null ? [] : [expect.stringMatching(cause)];
+
+  it(`has ${expected.length} causes in a report and in a wait, and none twice`, async () => {
+    await using kafka = await startTestBroker({ topics });
+    await programs[name](kafka.bootstrapServers);
+    expect(causesIn(kafka.report())).toEqual(expected);
+    expect(causesIn(await failWait(kafka))).toEqual(expected);
+    expect(causesIn(kafka.report({ newCausesOnly: true }))).toEqual([]);
+  });
+
+  it(`has ${expected.length} causes in odradek run`, async () => {
+    expect(await causesOfRun(name)).toEqual(expected);
+  });
+});
+
+it.each([
+  ['expectedDeadLetter', DEAD_LETTER],
+  ['abortedOnPurpose', /aborted the transaction of test-tx/],
+  ['prefixedTopic', /wrote to dev.invoices, .*Did you mean invoices\?/],
+])('only a wait for the missing output names %s', async (name, cause) => {
+  await using kafka = await startTestBroker({ topics });
+  await programs[name](kafka.bootstrapServers);
+  expect(causesIn(kafka.report())).toEqual([]);
+  expect(causesIn(await failWait(kafka))).toEqual([expect.stringMatching(cause)]);
+  expect(await causesOfRun(name)).toEqual([]);
+});
+
+it('omits a dead letter that the test has read, and names the next one', async () => {
+  await using kafka = await startTestBroker({ topics });
+  await programs.deadLetter(kafka.bootstrapServers);
+  await kafka.records('orders.DLT', { count: 1, timeoutMs: 60_000 });
+  expect(causesIn(await failWait(kafka))).toEqual([]);
+  await programs.deadLetter(kafka.bootstrapServers);
+  expect(causesIn(await failWait(kafka))).toEqual([expect.stringMatching(DEAD_LETTER)]);
+});
+
+it("counts the aborted records of a wait's topic, and reports how each transaction ended", async () => {
+  await using kafka = await startTestBroker({ topics });
+  await programs.abortedOnPurpose(kafka.bootstrapServers);
+  await programs.committed(kafka.bootstrapServers);
+  expect(await failWait(kafka)).toMatch(/there is 1 record\n.*\n1 aborted record does not count/);
+  expect(kafka.report()).toMatch(/EndTxn v\d from shop: commit, transactional id billing-tx/);
+});
+
+it.each([
+  ['deadLetter', DEAD_LETTER],
+  ['refusedThenAborted', ABORTED],
+])('names the cause of %s in a cluster', async (name, cause) => {
+  await using kafka = await startTestCluster({ topics });
+  await programs[name](kafka.bootstrapServers);
+  expect(causesIn(await failWait(kafka))).toEqual([expect.stringMatching(cause)]);
+});
