@@ -129,6 +129,15 @@ describe('a test broker', () => {
     expect(causes()).toEqual([]);
   });
 
+  it('suggests subjects from before and after an earlier refusal', async () => {
+    await call(kafka, 'GET /subjects/absent/versions/1');
+    await helper().register('payments', 'value', { schema: V1 });
+    for (const typo of ['ordres', 'paymnets'])
+      await call(kafka, `GET /subjects/${typo}-value/versions/1`);
+    const suggestions = causes().map((it) => /Did you mean (.*)\?/.exec(it)?.[1]);
+    expect(suggestions).toEqual(['payments-value', 'orders-value', undefined]);
+  });
+
   it('omits the refusals of the test helpers', async () => {
     await kafka.produce('orders', [{ key: 'has no subject', value: { id: 1 } }]);
     await expect(helper().register('bad', 'value', { schema: '{' })).rejects.toThrow(

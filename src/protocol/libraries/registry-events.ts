@@ -19,8 +19,8 @@ export type RegistryRefusal = {
   readonly message: string;
   /** The user of a failed login, or null if the request had no Basic credentials. */
   readonly user?: string | null;
-  /** An existing subject of which the missing one looks like a misspelling. */
-  readonly likelySubject?: string | null;
+  /** For a missing subject, the existing ones that no earlier event has named. The search for a typo waits for a failed test. */
+  readonly newSubjects?: readonly string[];
 };
 
 export type RegistryEvent =

@@ -6,7 +6,6 @@ import { hash } from 'node:crypto';
 import type { FastifyInstance } from 'fastify';
 import { RecentItems } from '../../base/collections/recent-items.ts';
 import { excerpt } from '../../base/text/excerpt.ts';
-import { likelyName, nearestWord } from '../../base/text/nearest-word.ts';
 import type { Request } from '../../http/fastify.ts';
 import {
   lookupKeyOf,
@@ -20,7 +19,6 @@ import {
   explainMessages,
   parseRefusal,
 } from '../../schema/core/compatibility-messages.ts';
-import type { RegistryView } from '../../schema/core/registry/registry-state.ts';
 import { hasSubject } from '../core/lookup.ts';
 import { FORWARDED_HEADER } from './forward.ts';
 import { isFromApplication, LoginWatch } from './login-watch.ts';
@@ -30,7 +28,6 @@ import { aliasedSubject } from './routes.ts';
 
 const SUBJECT_NOT_FOUND = 40401;
 const MESSAGE_CHARS_MAX = 300;
-const SUBJECT_TYPOS_MAX = 2;
 
 /** `wanted` is the schema or the version of the request, and `versionCount` that of its subject at the time. */
 type OpenRefusal = { readonly wanted: unknown; readonly versionCount: number };
@@ -53,6 +50,7 @@ class RefusalWatch {
   private readonly report: RegistryEventListener;
   private readonly logins: LoginWatch;
   private readonly open: RecentItems<OpenRefusal> = new RecentItems(REGISTRY_REFUSALS_MAX);
+  private readonly namedSubjects: Set<string> = new Set();
   private hasRefused = false;
 
   constructor(registry: RegistryPort, report: RegistryEventListener) {
@@ -87,13 +85,23 @@ class RefusalWatch {
     if (request.operation === 'register') this.end(lookupKeyOf(request.subject));
     this.hasRefused = true;
     this.open.put(key, this.stateOf(request, http));
-    const missing = errorCode === SUBJECT_NOT_FOUND ? request.subject : null;
     this.report({
       kind: 'registryRefusal',
       ...{ key, request, status, errorCode },
       message: excerpt(explained(String(message)), MESSAGE_CHARS_MAX),
-      likelySubject: missing && likelySubjectOf(this.registry.view, missing),
+      ...(errorCode === SUBJECT_NOT_FOUND && { newSubjects: this.takeNewSubjects() }),
     });
+  }
+
+  private takeNewSubjects(): string[] {
+    const { view } = this.registry;
+    const added: string[] = [];
+    for (const subject of view.versionsBySubject.keys()) {
+      if (this.namedSubjects.has(subject) || !hasSubject(view, subject, false)) continue;
+      this.namedSubjects.add(subject);
+      added.push(subject);
+    }
+    return added;
   }
 
   /** A registration that has added a version overtakes any refusal in its subject. One of an existing schema does not. */
@@ -145,13 +153,4 @@ function explained(message: string): string {
   const messages = parseRefusal(message)?.messages;
   if (messages === undefined) return message;
   return `it is incompatible with ${describeCheck(messages)}: ${explainMessages(messages, null).join('; ')}`;
-}
-
-/** Finds a typo, and a topic's name without the suffix of its subject. */
-function likelySubjectOf(view: RegistryView, missing: string): string | null {
-  const suffixed = `${missing}-value`;
-  if (hasSubject(view, suffixed, false)) return suffixed;
-  const nearest = nearestWord(missing, view.versionsBySubject.keys(), SUBJECT_TYPOS_MAX);
-  if (nearest === null || !hasSubject(view, nearest, false)) return null;
-  return likelyName(missing, [nearest], SUBJECT_TYPOS_MAX);
 }

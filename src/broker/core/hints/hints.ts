@@ -1,6 +1,5 @@
 /** Derives from the client events of one cluster where a test's result may not be what it seems. Its memory is bounded. */
 import { unreachable } from '../../../base/assert.ts';
-import type { RegistryRefusal } from '../../../protocol/libraries/registry-events.ts';
 import type { ClusterFacts } from '../why/node-facts.ts';
 import { type Abort, AbortedTransactions } from './aborted-transactions.ts';
 import type {
@@ -16,7 +15,7 @@ import { LastErrors, type ListedError } from './last-errors.ts';
 import { LateMembers } from './late-members.ts';
 import { MisspelledTopics, type Misspelling } from './misspelled-topics.ts';
 import { ReceivedRecords } from './received-records.ts';
-import { RegistryRefusals } from './registry-refusals.ts';
+import { type ListedRefusal, RegistryRefusals } from './registry-refusals.ts';
 import { type Skip, SkippedRecords } from './skipped-records.ts';
 import { type StrayWrite, StrayWrites } from './stray-writes.ts';
 import { type UncommittedRecord, UncommittedRecords } from './uncommitted-records.ts';
@@ -34,7 +33,7 @@ export type HintFindings = {
   readonly lateMembers: readonly LateMemberEvent[];
   readonly misspellings: readonly Misspelling[];
   readonly uncommitted: readonly UncommittedRecord[];
-  readonly registryRefusals: readonly RegistryRefusal[];
+  readonly registryRefusals: readonly ListedRefusal[];
   readonly deadLetters: readonly DeadLetter[];
   readonly strayWrites: readonly StrayWrite[];
   readonly aborts: readonly Abort[];

@@ -1,40 +1,59 @@
 /** Keeps the refusals of a schema registry that no later request has overtaken, and turns them into findings. */
 import { RecentItems } from '../../../base/collections/recent-items.ts';
+import { likelyNames } from '../../../base/text/nearest-word.ts';
 import {
   REGISTRY_REFUSALS_MAX,
   type RegistryEvent,
   type RegistryRefusal,
   type RegistryRequest,
 } from '../../../protocol/libraries/registry-events.ts';
-import { didYouMean, type Finding } from '../why/finding.ts';
+import { didYouMean, type Finding, TOPIC_TYPOS_MAX } from '../why/finding.ts';
 import { formatName } from '../why/formatting.ts';
-import { keyOf } from './client-events.ts';
+import { ENTRIES_MAX, keyOf } from './client-events.ts';
 
 /** The error codes of Confluent Schema Registry. */
 const SUBJECT_NOT_FOUND = 40401;
 const VERSION_NOT_FOUND = 40402;
 const SCHEMA_NOT_FOUND = 40403;
 
+/** `likelySubject` is an existing subject of which the missing one looks like a misspelling. */
+export type ListedRefusal = RegistryRefusal & { readonly likelySubject: string | null };
+
 export class RegistryRefusals {
+  private readonly subjects: RecentItems<string> = new RecentItems(ENTRIES_MAX);
   private readonly byKey: RecentItems<RegistryRefusal> = new RecentItems(REGISTRY_REFUSALS_MAX);
 
   add(event: RegistryEvent): void {
-    if (event.kind === 'registryRefusal') this.byKey.put(event.key, event);
-    else this.byKey.delete(event.key);
+    if (event.kind === 'registryContinued') {
+      this.byKey.delete(event.key);
+      return;
+    }
+    const { newSubjects = [], ...refusal } = event;
+    for (const subject of newSubjects) this.subjects.put(subject, subject);
+    this.byKey.put(event.key, refusal);
   }
 
+  /** Forgets the refusals, but not the subjects. */
   clear(): void {
     this.byKey.clear();
   }
 
   /** Returns the refusals, oldest first. */
-  list(): RegistryRefusal[] {
-    return [...this.byKey.values()];
+  list(): ListedRefusal[] {
+    const nearest = likelyNames(() => this.subjects.values(), TOPIC_TYPOS_MAX);
+    return Array.from(this.byKey.values(), (it) => {
+      const missing = it.errorCode === SUBJECT_NOT_FOUND ? it.request?.subject : null;
+      // A client may have used the name of a topic, without the suffix of its subject.
+      const likelySubject = missing
+        ? (this.subjects.find(`${missing}-value`) ?? nearest(missing))
+        : null;
+      return { ...it, likelySubject };
+    });
   }
 }
 
 /** The topic is the one that TopicNameStrategy implies. Another strategy leaves the subject, which may contain a test's name. */
-export function registryFinding(refusal: RegistryRefusal): Finding {
+export function registryFinding(refusal: ListedRefusal): Finding {
   const subject = refusal.likelySubject ?? refusal.request?.subject;
   const topic = subject?.replace(/^:\.[^:]*:|-(?:key|value)$/g, '');
   return { cause: 'registryRefusal', sentence: sentenceOf(refusal), ...(topic && { topic }) };
@@ -47,7 +66,7 @@ export function registryProblemOf({ key, request, user, errorCode }: RegistryRef
   return keyOf('registryId', request.subject ?? '', errorCode);
 }
 
-function sentenceOf(refusal: RegistryRefusal): string {
+function sentenceOf(refusal: ListedRefusal): string {
   const { request, user, status, errorCode, message, likelySubject } = refusal;
   if (user !== undefined || request === null) return loginText(user ?? null, status);
   const missing = (what: string): string =>
