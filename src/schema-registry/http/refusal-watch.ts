@@ -51,6 +51,7 @@ class RefusalWatch {
   private readonly logins: LoginWatch;
   private readonly open: RecentItems<OpenRefusal> = new RecentItems(REGISTRY_REFUSALS_MAX);
   private readonly namedSubjects: Set<string> = new Set();
+  private scannedSubjectCount = 0;
   private hasRefused = false;
 
   constructor(registry: RegistryPort, report: RegistryEventListener) {
@@ -95,6 +96,8 @@ class RefusalWatch {
 
   private takeNewSubjects(): string[] {
     const { view } = this.registry;
+    if (view.versionsBySubject.size === this.scannedSubjectCount) return [];
+    this.scannedSubjectCount = view.versionsBySubject.size;
     const added: string[] = [];
     for (const subject of view.versionsBySubject.keys()) {
       if (this.namedSubjects.has(subject) || !hasSubject(view, subject, false)) continue;
