@@ -224,7 +224,9 @@ describe('traffic', () => {
     ] as const) {
       sim.request(connection, 'Produce', 12, produceRequest(topic, partition, Buffer.from(batch)));
     }
-    sim.request(connection, 'Produce', 12, produceRequest('b', 0, Buffer.alloc(80)));
+    // A batch without valid framing would fail the whole request, before any topic counts it.
+    const wrongCrc = Buffer.from(batch).fill(0, 17, 21);
+    sim.request(connection, 'Produce', 12, produceRequest('b', 0, wrongCrc));
     sim.request(connection, 'Fetch', 12, fetchRequest('a', 1, 0));
     sim.request(connection, 'Fetch', 12, fetchRequest('b', 1, 99));
     const read = async (name: string, topics = true) =>

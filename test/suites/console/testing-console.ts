@@ -1,10 +1,15 @@
 /** Starts what `odradek start --testing --console --memory` runs, in the test's process. */
+import type { LaunchAddresses } from '../../../src/start/addresses.ts';
 import type { TestPlan } from '../../../src/testing/http/test-launch.ts';
 import { launchWithApi } from '../../testing/launch-with-api.ts';
 
-export type TestingConsole = Awaited<ReturnType<typeof startTestingConsole>>;
+export type TestingConsole = Omit<LaunchAddresses, 'adminUrl'> & {
+  readonly adminUrl: string;
+  readonly bootstrapServers: string;
+  readonly stop: () => Promise<void>;
+};
 
-export async function startTestingConsole(plan: Partial<TestPlan>) {
+export async function startTestingConsole(plan: Partial<TestPlan>): Promise<TestingConsole> {
   const launch = await launchWithApi({ adminPort: 0, console: true, ...plan });
   const { addresses } = launch;
   const bootstrapServers = addresses.brokers.map((it) => it.bootstrapServers).join();

@@ -105,4 +105,4 @@ export const OTHER_CONFIG_RECORDS: Record<number, object[]> = {
 };
 
 /** The settings that Odradek's FileStreamSource has beyond Kafka's. */
-export const OWN_SETTINGS = ['charset', 'behavior.on.invalid.bytes'];
+export const OWN_SETTINGS: readonly string[] = ['charset', 'behavior.on.invalid.bytes'];
