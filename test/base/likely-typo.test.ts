@@ -14,6 +14,8 @@ it.each([
   ['ordres-value', 'orders-value'],
   ['orders-vaule', 'orders-value'],
   ['shop.paymnets.v2', 'shop.payments.v2'],
+  ['order-craeted', 'order-created'],
+  ['order-shiped', 'order-shipped'],
   ['ordres.DLT', 'orders.DLT'],
 ])('takes %s for a misspelling of %s', (name, meant) => {
   expect(findLikelyTypo(name, ['invoices', meant])).toBe(meant);
@@ -34,6 +36,8 @@ it.each([
   ['invalid-orders', 'valid-orders'],
   ['async-jobs', 'sync-jobs'],
   ['mail-sent', 'mail-send'],
+  ['order-packed', 'order-picked'],
+  ['orders-parked', 'orders-packed'],
   ['orders-3fa9c1', 'orders-3fa9d1'],
   ['orders.DLT', 'orders'],
   ['customer-notifications-dlq', 'customer-notifications'],

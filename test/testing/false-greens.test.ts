@@ -105,7 +105,7 @@ describe.each([
 
   it('refuses a misspelled topic, unless it waits for records', async () => {
     await expect(kafka.records('ordres')).rejects.toThrow(
-      'topic ordres does not exist: did you mean orders?',
+      'topic ordres does not exist: did you mean orders? If not, create the topic',
     );
     const waiting = kafka.records('order', { count: 1 });
     await kafka.produce('order', { value: 'a' });

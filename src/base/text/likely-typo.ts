@@ -48,6 +48,8 @@ function isOneTypo(first: string, second: string): boolean {
   if (at === 0) return false;
   if (short.length < long.length) return short.slice(at) === long.slice(at + 1);
   // So does another last letter, or a letter of a short word: `topica` and `topicb`, `bids` and `buds`.
+  // Events have such names too: `picked`, `packed` and `parked`.
+  if (short.endsWith('ed') && long.endsWith('ed')) return false;
   const isInside = at < long.length - 1 && long.length > WORD_LETTERS_MIN;
   return isInside && short.slice(at + 1) === long.slice(at + 1);
 }

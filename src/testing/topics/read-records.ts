@@ -50,7 +50,10 @@ export async function readRecords(
       const names = (await client.fetchMetadata(null)).topics.map(({ name }) => name ?? '');
       if (names.includes(topic)) return { instead: 'the topic has just been created' };
       const meant = findLikelyTypo(topic, names);
-      if (meant !== null) throw new Error(`topic ${topic} does not exist: did you mean ${meant}?`);
+      if (meant !== null)
+        throw new Error(
+          `topic ${topic} does not exist: did you mean ${meant}? If not, create the topic`,
+        );
       return { found: { records: [], warning: missingTopicWarning(topic, names) } };
     }
     const partitions = [...reader.recordsByPartition.values()];
