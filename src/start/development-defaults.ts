@@ -10,6 +10,9 @@ export const SHORT_CLUSTER_TIMEOUTS: readonly (readonly [string, string])[] = [
   ['broker.session.timeout.ms', '3000'],
 ];
 
+/** Azure Pipelines, TeamCity and AWS CodeBuild do not set `CI`. */
+const CI_VARIABLES = ['CI', 'GITHUB_ACTIONS', 'TF_BUILD', 'TEAMCITY_VERSION', 'CODEBUILD_BUILD_ID'];
+
 /** Returns the defaults of a developer's own broker: quick restarts of consumers, and immediate auto-creation of topics. */
 export function developerDefaults(given: ReadonlyMap<string, string>): Map<string, string> {
   if (!differsIn(modeOf(given), 'quickRestart')) return new Map();
@@ -28,5 +31,5 @@ export function wantsQuickRestart(
   environment: { readonly [name: string]: string | undefined },
 ): boolean {
   const isLocal = ['strict', 'testing', 'config', 'container'].every((flag) => !flags[flag]);
-  return isLocal && !environment['CI'] && !environment['GITHUB_ACTIONS'];
+  return isLocal && !CI_VARIABLES.some((name) => environment[name]);
 }

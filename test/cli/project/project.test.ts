@@ -115,7 +115,7 @@ it('the quick restart is the default of a local start only, and a config decides
   expect(wantsQuickRestart({ memory: true, brokers: 3 }, {})).toBe(true);
   for (const flag of ['strict', 'testing', 'config', 'container'])
     expect(wantsQuickRestart({ [flag]: true }, {})).toBe(false);
-  for (const name of ['CI', 'GITHUB_ACTIONS'])
+  for (const name of ['CI', 'GITHUB_ACTIONS', 'TF_BUILD', 'TEAMCITY_VERSION', 'CODEBUILD_BUILD_ID'])
     expect(wantsQuickRestart({}, { [name]: 'true' })).toBe(false);
   const QUICK_RESTART_CONFIG = 'odradek.group.quick.restart';
   const valueWith = (quickRestart: boolean, configs: Record<string, string>) =>
