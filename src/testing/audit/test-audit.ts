@@ -1,6 +1,7 @@
 /** Implements `kafka.audit()`. All brokers of a cluster share one audit, because a retry may reach another leader. */
 
 import type { FaultPort } from '../../broker/server/fault-port.ts';
+import { nowMs } from '../../platform/real-time.ts';
 import { yieldToEventLoop } from '../../platform/timers.ts';
 import type { ClientLibrary } from '../../protocol/libraries/known-clients.ts';
 import type { TestClock } from '../time/test-clock.ts';
@@ -17,8 +18,9 @@ import { AuditedPort } from './audited-port.ts';
 
 /** A socket's end, its shutdown, its close event and the broker's tick each take a turn of the event loop. */
 const QUIET_TURNS = 8;
-/** Clients that are still running may never be quiet. */
-const CATCH_UP_TURNS_MAX = 200;
+/** Clients that are still running may never be quiet. The wait ends after both limits, so that a slow machine gets its turns. */
+const CATCH_UP = { turns: 500, ms: 2000 };
+const STILL_BUSY = 'clients were still sending requests, so their last ones were not checked';
 
 export class TestAudit {
   private current: Audit = new Audit();
@@ -145,15 +147,17 @@ export class TestAudit {
 
   /**
    * Resolves when the brokers have handled what their sockets have already received. A busy broker otherwise reports
-   * before it has seen the last requests of a process that has just exited.
+   * before it has seen the last requests of a process that has just exited. Returns the gaps that this wait has left.
    */
-  async catchUp(): Promise<void> {
-    let quietTurns = 0;
-    for (let turn = 0; turn < CATCH_UP_TURNS_MAX && quietTurns < QUIET_TURNS; turn++) {
+  async catchUp(): Promise<string[]> {
+    const endMs = nowMs() + CATCH_UP.ms;
+    for (let turn = 0, quietTurns = 0; quietTurns < QUIET_TURNS; turn++) {
       const { eventCount } = this.current;
       await yieldToEventLoop();
       quietTurns = this.current.eventCount === eventCount ? quietTurns + 1 : 0;
+      if (quietTurns === 0 && turn >= CATCH_UP.turns && nowMs() > endMs) return [STILL_BUSY];
     }
+    return [];
   }
 
   report(wallMs: number, options: AuditOptions = {}): AuditReport {

@@ -16,8 +16,9 @@ export function addAuditRoutes(
       if (error !== null)
         throw new BadRequestError(`cannot accept ${JSON.stringify(text)}: ${error}`);
     }
-    await audit.catchUp();
-    return audit.report(time.now().getTime(), { accept });
+    const gaps = await audit.catchUp();
+    const report = audit.report(time.now().getTime(), { accept });
+    return { ...report, gaps: [...report.gaps, ...gaps] };
   });
   app.delete('/testing/audit', (_request, reply) => {
     audit.clear();
