@@ -18,3 +18,10 @@ export function ageMs(
   }
   return age;
 }
+
+/** Returns the parts of the periods that lie before `endMs`. */
+export function periodsBefore(periods: readonly SnapshotPeriod[], endMs: number): SnapshotPeriod[] {
+  return periods
+    .filter(({ fromMs }) => fromMs < endMs)
+    .map(({ fromMs, toMs }) => ({ fromMs, toMs: Math.min(toMs, endMs) }));
+}

@@ -1,5 +1,5 @@
 /** Manages the brokers of a test cluster as a unit: they share one clock, and restore a snapshot together. */
-import type { SnapshotPeriod } from '../../base/data-age.ts';
+import { periodsBefore, type SnapshotPeriod } from '../../base/data-age.ts';
 import type { Transport } from '../../broker/connections/transport.ts';
 import type { StateSeenByClients } from '../../broker/core/controller/bump-after-restore.ts';
 import type { BrokerProcess, BrokerProcessOptions } from '../../broker/runtime/broker-process.ts';
@@ -229,6 +229,11 @@ export class ClusterMembers implements ClockTarget {
 
   expireSessions(durationMs: number): void {
     for (const life of this.running()) life.expireSessions(durationMs);
+  }
+
+  endStandstills(atMs: number): void {
+    this.standstills = periodsBefore(this.standstills, atMs);
+    for (const life of this.lives.values()) life.endStandstills(atMs);
   }
 
   async followClock(timeoutMs: number): Promise<void> {

@@ -3,7 +3,7 @@
  * behind the same sockets, so clients stay connected.
  */
 
-import type { SnapshotPeriod } from '../../base/data-age.ts';
+import { periodsBefore, type SnapshotPeriod } from '../../base/data-age.ts';
 import type { Broker } from '../../broker/broker.ts';
 import type { StateSeenByClients } from '../../broker/core/controller/bump-after-restore.ts';
 import type { LateWritesByLog } from '../../broker/log/state/skipped-time.ts';
@@ -24,6 +24,8 @@ const DRAIN_TIMEOUT_MS = 5000;
 /** How long a restore waits for `__consumer_offsets`. It continues without the topic, which a disk fault can delay. */
 const CREATE_TIMEOUT_MS = 5000;
 const READY_TIMEOUT_MS = 60_000;
+/** How far the broker's skipped time may lag behind a frozen clock. A recording has an entry for each update. */
+const SKIP_STEP_MS = 50;
 /** A duration that exceeds every session timeout. */
 const LONGEST_SESSION_MS = 3600_000;
 
@@ -196,6 +198,12 @@ export class TestProcess extends BrokerProcess implements ClockFollower, ClockTa
     this.loop!.wake();
   }
 
+  endStandstills(atMs: number): void {
+    const standstills = periodsBefore(this.standstills, atMs);
+    this.standstills = standstills;
+    if (this.isAlive) this.broker!.intervene({ kind: 'standStill', standstills });
+  }
+
   get isAlive(): boolean {
     return this.broker !== null && !this.isStopping && this.endedBy === null;
   }
@@ -225,6 +233,7 @@ export class TestProcess extends BrokerProcess implements ClockFollower, ClockTa
     this.tickCount++;
     const { trial } = this;
     try {
+      this.followFrozenClock();
       return super.tick(nowMs, this.wallMs());
     } catch (error) {
       if (trial === null) throw error;
@@ -232,6 +241,14 @@ export class TestProcess extends BrokerProcess implements ClockFollower, ClockTa
       this.conditions.check();
       return Infinity;
     }
+  }
+
+  /** The real time catches up with a frozen clock, so less and less of it is skipped. */
+  private followFrozenClock(): void {
+    const broker = this.broker!;
+    const skippedMs = Math.max(0, this.clock.skippedMs);
+    if (broker.logs.store.skippedTime.skippedMs - skippedMs >= SKIP_STEP_MS)
+      broker.intervene({ kind: 'skipTime', skippedMs });
   }
 
   /**

@@ -2,6 +2,7 @@
 import { parseIsoInstant } from '../../base/text/iso-instant.ts';
 import { tryParseShortDuration } from '../../base/text/short-duration.ts';
 import { keepProcessAlive } from '../../platform/process/keep-process-alive.ts';
+import { wallMs } from '../../platform/real-time.ts';
 import { checkOptions, type OptionTypes } from '../../start/option-validation.ts';
 import type { TestClock } from './test-clock.ts';
 import type { AdvanceOptions, Duration, TestTime } from './time-types.ts';
@@ -14,6 +15,8 @@ const MILLISECONDS = /^\d{5,}$/;
 export interface ClockTarget {
   /** Expires every group member session whose timeout is shorter than `durationMs`. */
   expireSessions(durationMs: number): void;
+  /** Lets data age from `atMs` on, even if it has been in a snapshot at a later virtual time. */
+  endStandstills(atMs: number): void;
   /** Resolves when all work that is due at the current time is done. Rejects if it is stuck after `timeoutMs`. */
   followClock(timeoutMs: number): Promise<void>;
 }
@@ -36,7 +39,10 @@ export function testTime(clock: TestClock, timed: () => ClockTarget, timeoutMs: 
     },
     set: async (to) => {
       const followers = timed();
-      clock.set(instantOf(to));
+      const toMs = instantOf(to);
+      // The real time that a fixture has spent on disk never ages it.
+      if (toMs < clock.nowMs()) followers.endStandstills(Math.max(toMs, wallMs()));
+      clock.set(toMs);
       await keepProcessAlive(followers.followClock(timeoutMs));
     },
     freeze: () => clock.hold(),

@@ -6,6 +6,7 @@ import { Producer } from '../../../src/client/producer/producer.ts';
 import { startTestBroker, startTestCluster, type TestBroker } from '../../../src/testing/index.ts';
 import { TcpClient } from '../../support/tcp-client.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
+import { until } from '../../support/until.js';
 
 const DAY_MS = 86_400_000;
 const OPTIONS = { topics: { orders: {} }, timeoutMs: 60_000 };
@@ -110,4 +111,46 @@ it('an idempotent producer expires a day after its last write', async () => {
   expect(await producersAfter('23h')).toHaveLength(1);
   expect(await producersAfter('2h')).toHaveLength(0);
   await client.close();
+});
+
+it('a record is new although the real time has nearly caught up with a frozen clock', async () => {
+  const topics = { orders: { config: { 'retention.ms': 2000 } } };
+  await using kafka = await startTestBroker({ ...OPTIONS, topics });
+  kafka.time.freeze();
+  await kafka.time.advance(4000);
+  await until('the real time', 5000, () => Date.now() > kafka.time.now().getTime() - 1900);
+  await send(kafka, 'after');
+  await kafka.time.advance(200);
+  expect(await valuesOf(kafka)).toEqual(['after']);
+});
+
+it.each([
+  ['broker', startTestBroker],
+  ['cluster', startTestCluster],
+])('data ages again after a restore and a reset of the clock of a %s', async (_, start) => {
+  await using kafka = await start(OPTIONS);
+  await send(kafka, 'before');
+  const snapshot = await kafka.snapshot();
+  await kafka.time.advance('8d');
+  await kafka.restore(snapshot);
+  await kafka.time.set(new Date());
+  if ('brokers' in kafka) {
+    await kafka.brokers[1]!.stop();
+    await kafka.brokers[1]!.restart();
+    await kafka.moveLeader('orders', 0, 2);
+  }
+  await kafka.time.advance('6d');
+  expect(await valuesOf(kafka)).toEqual(['before']);
+  await kafka.time.advance('2d');
+  expect(await valuesOf(kafka)).toEqual([]);
+});
+
+it('an old fixture keeps its records if the clock visits the past', async () => {
+  await using kafka = await startTestBroker(OPTIONS);
+  await kafka.time.set(Date.now() - 30 * DAY_MS);
+  await kafka.produce('orders', { value: 'fixture' });
+  await using copy = await startTestBroker({ from: await kafka.snapshot(), timeoutMs: 60_000 });
+  await copy.time.set(Date.now() - 29 * DAY_MS);
+  await copy.time.set(new Date());
+  expect(await valuesOf(copy)).toEqual(['fixture']);
 });

@@ -63,7 +63,8 @@ export class SkippedTime {
     // A truncation has removed these writes.
     while ((all.at(-1)?.offset ?? -1) >= offset) all.pop();
     const last = all.at(-1);
-    if (last?.skippedMs === skippedMs && last.offset >= segment.baseOffset) {
+    // The skipped time shrinks while the clock is frozen.
+    if (last !== undefined && last.skippedMs >= skippedMs && last.offset >= segment.baseOffset) {
       if (newestMs > last.newestMs) all[all.length - 1] = { ...last, newestMs };
       return;
     }
