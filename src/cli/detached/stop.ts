@@ -2,7 +2,7 @@
 
 import { UserError } from '../../base/user-error.ts';
 import { bootstrapServersOf } from '../../start/addresses.ts';
-import { findCrashed, forgetLastStart } from '../../start/detached/last-start.ts';
+import { findCrashed, forgetLastStart, readLastStart } from '../../start/detached/last-start.ts';
 import { removeCrashed, stopBroker } from '../../start/detached/stop-broker.ts';
 import { noBrokerError, type Running, select, withSurvey } from '../../start/detached/survey.ts';
 import { printLine, printNote } from '../output.ts';
@@ -36,9 +36,11 @@ export async function stopOne(broker: Running, print: (line: string) => void): P
   print(`odradek: stopped ${bootstrapServersOf(broker.status.brokers)}`);
 }
 
-/** Prints the end of a crashed broker's log, because a CI job has no other evidence. */
+/** Prints the end of a crashed broker's log, because a CI job has no other evidence. The broker may be another project's. */
 function forget(pid: number): void {
   const tail = removeCrashed(pid);
   const evidence = tail === '' ? '' : `, and its log ends with:\n${tail}`;
-  printNote(`odradek: process ${pid} had already failed or been killed${evidence}`);
+  const [start] = readLastStart(pid);
+  const place = start === undefined ? '' : ` in ${start.status.directory}`;
+  printNote(`odradek: process ${pid}${place} had already failed or been killed${evidence}`);
 }

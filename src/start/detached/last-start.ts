@@ -69,7 +69,8 @@ export function findCrashed(livePids: readonly number[], port: number | undefine
   return crashed.filter(({ status }) => chosen.includes(status));
 }
 
-function readLastStart(pid: number): LastStart[] {
+/** Returns the start of a process, or nothing if it is not stored. */
+export function readLastStart(pid: number): LastStart[] {
   try {
     return [JSON.parse(readFileSync(pathOf(pid), 'utf8'))];
   } catch {

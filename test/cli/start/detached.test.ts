@@ -7,6 +7,7 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
+  realpathSync,
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -126,7 +127,9 @@ it('restart starts a killed broker with its options and data, and a plain start 
   const other = join(directory, 'other');
   mkdirSync(join(other, '.git'), { recursive: true });
   expect((await odradek(['restart'], other)).stderr).toContain('no detached broker is running');
-  await odradek(['stop'], other);
+  expect((await odradek(['stop'], other)).stderr).toContain(
+    `process ${first.pid} in ${realpathSync(directory)} had already failed`,
+  );
   const restarted = await odradek(['restart', '--json'], directory, { KAFKA_NUM_PARTITIONS: 'x' });
   expect(restarted.stderr).not.toContain('has schemas');
   const { pid: _, brokers: __, ...addresses } = first as typeof first & { brokers: unknown };
