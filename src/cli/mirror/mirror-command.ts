@@ -89,9 +89,10 @@ export function addResend(program: Command): void {
       ).conflicts('to'),
     )
     .addOption(
-      new Option('--original-header <name>', 'like --to-original, with the topic in this header')
-        .conflicts('to')
-        .implies({ toOriginal: true }),
+      new Option(
+        '--original-header <name>',
+        'like --to-original, with the topic in this header',
+      ).conflicts('to'),
     )
     .option(
       '-p, --partition <partition>',

@@ -49,7 +49,7 @@ const TARGET_HINT = 'name the target with --to TOPIC';
 const ORIGIN_HINT = `${TARGET_HINT}, or its header with --original-header NAME`;
 
 export async function resend(client: Client, topic: string, options: ResendOptions): Promise<void> {
-  const { to = null, toOriginal, dryRun = false } = options;
+  const { to = null, toOriginal = options.originalHeader !== undefined, dryRun = false } = options;
   if (options.schema && options.where === undefined)
     throw new UserError('--schema requires --where');
   if (options.registry !== undefined && !options.schema)

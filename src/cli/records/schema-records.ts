@@ -28,6 +28,8 @@ export class SchemaRecords {
   private hasWarned = false;
   /** Whether a registry's error response fails the command, instead of leaving records undecoded. */
   needsEverySchema: boolean = false;
+  /** What the command does with the records, for the note about those that stay undecoded. */
+  use: 'printed' | 'filtered' = 'printed';
 
   /** @param parts The parts of a record that are decoded. */
   static async open(
@@ -122,7 +124,7 @@ export class SchemaRecords {
     if (this.hasWarned) return;
     this.hasWarned = true;
     printNote(
-      `offset ${record.offset} of ${topicPartitionKey(record)} and similar records are printed undecoded: ${reason}`,
+      `offset ${record.offset} of ${topicPartitionKey(record)} and similar records are ${this.use} undecoded: ${reason}`,
     );
   }
 

@@ -2,7 +2,7 @@
 import { UserError } from '../../base/user-error.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import { topicPartitionKey } from '../../client/partition-offsets.ts';
-import { type Filter, parseFilter } from '../../console/filter/parse-filter.ts';
+import { type Filter, parseFilter, readsFieldOf } from '../../console/filter/parse-filter.ts';
 import { type DecodedPart, FilteredRecord } from '../../console/filter/record-data.ts';
 import { BadRequestError } from '../../http/query.ts';
 import { NATURAL } from '../../schema/core/data/view.ts';
@@ -36,8 +36,13 @@ export async function whereFilter(text: string, options: DecodingOptions): Promi
   const schemas = options.schema
     ? await (await import('./schema-records.ts')).SchemaRecords.open(options, NATURAL, parts)
     : null;
-  if (schemas !== null) schemas.needsEverySchema = true;
-  const [key, value] = PARTS.map((part) => decoderOf(part, options[`${part}Serde`], schemas));
+  if (schemas !== null) {
+    schemas.needsEverySchema = true;
+    schemas.use = 'filtered';
+  }
+  const [key, value] = PARTS.map((part) =>
+    decoderOf(part, options[`${part}Serde`], schemas, !readsFieldOf(text, part)),
+  );
   return {
     prepare: async (records) => schemas?.load(records),
     matches: (record) =>
@@ -67,19 +72,21 @@ function decoderOf(
   part: RecordPart,
   serde: SerdeName | undefined,
   schemas: SchemaRecords | null,
+  mayBeLong: boolean,
 ): PartDecoder {
   const decode = serde === undefined ? null : serdeDecoder(part, serde);
   return (record) => {
     const bytes = record[part];
-    if (decode === null && schemas === null) return requireNoSchemaId(record, part);
+    if (decode === null && schemas === null) return requireNoSchemaId(record, part, mayBeLong);
     const decoded = decode === null ? schemas!.decodePart(record, part) : decode(record)[part];
     return decoded === bytes ? null : { json: String(decoded) };
   };
 }
 
-/** A comparison with undecoded bytes would select the wrong records. A long also begins with a zero byte. */
-function requireNoSchemaId(record: FetchedRecord, part: RecordPart): null {
-  if (framedPart(record, part) === null || record[part]!.length === LONG_BYTES) return null;
+/** A comparison with undecoded bytes would select the wrong records. A long also begins with a zero byte, but has no fields. */
+function requireNoSchemaId(record: FetchedRecord, part: RecordPart, mayBeLong: boolean): null {
+  if (framedPart(record, part) === null || (mayBeLong && record[part]!.length === LONG_BYTES))
+    return null;
   throw new UserError(
     `--where reads the ${part} at offset ${record.offset} of ${topicPartitionKey(record)}, which has a schema id: add --schema`,
   );

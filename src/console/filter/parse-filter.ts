@@ -99,6 +99,17 @@ export function parseFilter(text: string): Filter {
   return (record) => isMet(term, record);
 }
 
+/** Returns whether a valid filter reads a field or an element of the key or the value, as `value.total` does. */
+export function readsFieldOf(text: string, part: 'key' | 'value'): boolean {
+  const words = tokensOf(text).map((it) => it.source);
+  return words.some(
+    (word, at) =>
+      word === part &&
+      words[at - 1] !== '.' &&
+      (words[at + 1] === '[' || (words[at + 1] === '.' && words[at + 3] !== '(')),
+  );
+}
+
 function tokensOf(text: string): Token[] {
   const tokens: Token[] = [];
   TOKEN.lastIndex = 0;
