@@ -1,5 +1,6 @@
 /** Chooses the broker of a client command that names none: the project's broker, or without one Kafka's default port. */
 import { UserError } from '../base/user-error.ts';
+import { findCrashed } from '../start/detached/last-start.ts';
 import { type BrokerEntry, readBrokerEntries } from '../start/project/broker-entries.ts';
 import { ofNearestDirectory } from '../start/project/project-directories.ts';
 
@@ -9,12 +10,16 @@ export const DEFAULT_BOOTSTRAP_SERVERS: string = `${HOST}:${PORT}`;
 const LOCAL_ADDRESS = /(?:^|,)(?:127\.0\.0\.1|localhost|0\.0\.0\.0):/;
 
 let ofProject: readonly BrokerEntry[] = [];
+let hasCrashed = false;
 let addressOption = '-b';
 
 /** Looks for the project's brokers. It runs once before a client command, whose `option` names a broker. */
 export function surveyProject(option = '-b'): void {
   addressOption = option;
-  ofProject = ofNearestDirectory(readBrokerEntries()).map(withBoundAddress);
+  const entries = readBrokerEntries();
+  ofProject = ofNearestDirectory(entries).map(withBoundAddress);
+  const livePids = entries.map(({ pid }) => pid);
+  hasCrashed = ofProject.length === 0 && findCrashed(livePids, undefined).length > 0;
 }
 
 export function projectBrokers(): readonly BrokerEntry[] {
@@ -55,9 +60,15 @@ export function isBrokerAmbiguous(): boolean {
 /**
  * Returns the project's broker, or undefined if it has none.
  *
- * @throws {UserError} If the project has several brokers to choose from.
+ * @throws {UserError} If the project has several brokers to choose from, or if its broker has crashed.
  */
 export function findProjectBroker(): BrokerEntry | undefined {
+  // The default port may belong to another project.
+  if (hasCrashed) {
+    throw new UserError(
+      `this project's broker has failed or was killed: run odradek restart or odradek stop, or pass ${addressOption}`,
+    );
+  }
   if (!isBrokerAmbiguous()) return ofProject.find(hasDefaultPort) ?? ofProject[0];
   const choices = ofProject.map((it) => `${addressOption} ${it.bootstrapServers}`).join(' or ');
   throw new UserError(`this project has several brokers: pass ${choices}`);

@@ -5,14 +5,13 @@ import type { OptionValues } from 'commander';
 import { UserError } from '../../base/user-error.ts';
 import { PortClaims } from '../../platform/net/lasting-ports.ts';
 import { namedDataDirs } from '../../start/default-data-dir.ts';
-import { type DetachedStatus, logPath } from '../../start/detached/control-files.ts';
+import { type DetachedStatus, logPath, portsOf } from '../../start/detached/control-files.ts';
 import { findCrashed, forgetLastStart, type LastStart } from '../../start/detached/last-start.ts';
 import { findStartupError } from '../../start/detached/spawn-detached.ts';
 import { removeCrashed } from '../../start/detached/stop-broker.ts';
 import {
   invocationOf,
   noBrokerError,
-  portsOf,
   type Running,
   select,
   withSurvey,

@@ -7,7 +7,7 @@
  */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Announcement } from '../addresses.ts';
+import { type Announcement, bootstrapServersOf } from '../addresses.ts';
 import { privateDirectory, privatePath, unusableError } from '../project/private-directory.ts';
 
 /** What a detached broker sends, as one line of JSON, to each connection on its control socket. */
@@ -41,6 +41,12 @@ export function controlDirectory(): string {
   if (process.platform !== 'win32' && pathBytes > SOCKET_PATH_BYTES_MAX)
     throw unusableError(directory, 'the path is too long for a socket');
   return privateDirectory('detached');
+}
+
+export function portsOf({ brokers }: DetachedStatus): number[] {
+  return bootstrapServersOf(brokers)
+    .split(',')
+    .map((address) => Number(address.split(':').at(-1)));
 }
 
 export function logPath(pid: number): string {

@@ -4,11 +4,16 @@
  */
 import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { keepTemporaryFile } from '../../platform/files/temporary-files.ts';
+import { isPrivate, keepTemporaryFile } from '../../platform/files/temporary-files.ts';
 import { readBrokerEntries } from '../project/broker-entries.ts';
+import { privatePath } from '../project/private-directory.ts';
 import { ofNearestDirectory } from '../project/project-directories.ts';
-import { controlDirectory, type DetachedStatus, type Invocation } from './control-files.ts';
-import { portsOf } from './survey.ts';
+import {
+  controlDirectory,
+  type DetachedStatus,
+  type Invocation,
+  portsOf,
+} from './control-files.ts';
 
 export type LastStart = {
   readonly status: DetachedStatus;
@@ -57,7 +62,8 @@ export function forgetLastStart(pid: number): void {
  * @param livePids The detached brokers that are running or suspended.
  */
 export function findCrashed(livePids: readonly number[], port: number | undefined): LastStart[] {
-  const crashed = readdirSync(controlDirectory())
+  const directory = privatePath('detached');
+  const crashed = (isPrivate(directory) ? readdirSync(directory) : [])
     .flatMap((name) => /^(\d+)\.start$/.exec(name)?.[1] ?? [])
     .map(Number)
     .filter((pid) => !livePids.includes(pid))

@@ -13,6 +13,7 @@ import {
   INVOCATION_REQUEST,
   type Invocation,
   logPath,
+  portsOf,
   socketPath,
 } from './control-files.ts';
 
@@ -80,12 +81,6 @@ export function choiceError(text: string, running: readonly Running[]): UserErro
     ({ status }) => `${bootstrapServersOf(status.brokers)} in ${status.directory}`,
   );
   return new UserError([text, ...choices].join('\n  '));
-}
-
-export function portsOf({ brokers }: DetachedStatus): number[] {
-  return bootstrapServersOf(brokers)
-    .split(',')
-    .map((address) => Number(address.split(':').at(-1)));
 }
 
 export async function invocationOf(broker: Running): Promise<Invocation> {

@@ -141,6 +141,20 @@ it('restart starts a killed broker with its options and data, and a plain start 
   await odradek(['stop']);
 });
 
+it("a client command does not turn to port 9092 while the project's broker has crashed", async () => {
+  const broker = await detach(['--memory']);
+  await crash(broker);
+  expect(await odradek(['topics', 'list'])).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining(
+      "this project's broker has failed or was killed: run odradek restart",
+    ),
+  });
+  await odradek(['restart']);
+  expect(await odradek(['topics', 'list'])).toMatchObject({ code: 0, stdout: 'no topics\n' });
+  await odradek(['stop']);
+});
+
 it('a start does not name the registry if that has stored no schema', async () => {
   await detach(['--schema-registry', '0']);
   await odradek(['stop']);
