@@ -169,7 +169,7 @@ it('reads a rotated keytab again after a read has failed', async () => {
   expect(await logIn(newInitiator())).toBe('alice');
   const service = keytabEntry('kafka/localhost', 2);
   write('keytab', keytabBytes(service));
-  const read = vi.spyOn(fs, 'readFileSync').mockImplementation(() => {
+  const read = vi.spyOn(fs, 'openSync').mockImplementation(() => {
     throw new Error('EMFILE: too many open files');
   });
   syncBuiltinESMExports();
