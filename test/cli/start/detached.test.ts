@@ -12,7 +12,7 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import { accepts } from '../../support/accepts.js';
 import { freePorts } from '../../support/free-port.js';
 import { addressesIn } from '../../support/process/child.js';
@@ -144,6 +144,8 @@ it('restart starts a killed broker with its options and data, and a plain start 
 it("a client command does not turn to port 9092 while the project's broker has crashed", async () => {
   const broker = await detach(['--memory']);
   await crash(broker);
+  // Until the system has reaped the process, the command tries the broker's own port.
+  await vi.waitFor(() => expect(() => process.kill(broker.pid, 0)).toThrow('ESRCH'), PATIENT);
   expect(await odradek(['topics', 'list'])).toMatchObject({
     code: 1,
     stderr: expect.stringContaining(
