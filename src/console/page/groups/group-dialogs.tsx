@@ -29,11 +29,16 @@ function placesOf(progress: readonly GroupProgress[]): unknown[] {
 export function DeleteGroupDialog({ group }: Props): JSX.Element {
   const { groupId, members } = group;
   const path = pathOf('group', groupId);
+  const known = new Set(topicsOf(group.progress));
   const target: Target<GroupView> = {
     name: `the group ${groupId}`,
     seen: group,
     read: () => get(path),
-    identity: (view) => [view.protocol, placesOf(committedOf(view))],
+    // Members commit until they stop, so only offsets for another topic make it another group.
+    identity: (view) => [
+      view.protocol,
+      placesOf(committedOf(view).filter((it) => members.length === 0 || !known.has(it.topic))),
+    ],
   };
   const remove = async (): Promise<Outcome> => {
     await callApi('DELETE', path);
@@ -44,7 +49,6 @@ export function DeleteGroupDialog({ group }: Props): JSX.Element {
       title={`Delete ${groupId}?`}
       action={`Delete the group ${groupId}`}
       isDangerous
-      isDisabled={members.length > 0}
       target={target}
       work={remove}
     >
@@ -70,7 +74,11 @@ export function DeleteOffsetsDialog({ group }: Props): JSX.Element {
     name: `the position of ${groupId} in ${topic}`,
     seen: group,
     read: () => get(pathOf('group', groupId)),
-    identity: (view) => (offsetsIn(view).length === 0 ? undefined : placesOf(offsetsIn(view))),
+    identity: (view) => {
+      if (offsetsIn(view).length === 0) return undefined;
+      // Members commit until they stop. The broker refuses the deletion while they consume the topic.
+      return members.length > 0 ? null : placesOf(offsetsIn(view));
+    },
   };
   const remove = async (): Promise<Outcome> => {
     await callApi('DELETE', pathOf('group/offsets', groupId, { topic }));
