@@ -87,6 +87,15 @@ async function registerVersions(subject: string, ...fields: string[]): Promise<v
   for (const field of fields) await other.register(subject, avroRecord('R', field));
 }
 
+async function takeSnapshot(): Promise<void> {
+  await fetch(`${kafka.adminUrl}/testing/snapshots`, { method: 'POST' });
+}
+
+async function snapshotIds(): Promise<number[]> {
+  const response = await fetch(`${kafka.adminUrl}/testing/snapshots`);
+  return ((await response.json()) as { items: { id: number }[] }).items.map(({ id }) => id);
+}
+
 const valuesOf = (topic: string) => () => other.run(`consume ${topic} -x -f %s;`);
 const select = (label: string, value: string) => () =>
   ui.dialog.getByLabel(label).selectOption(value);
@@ -359,6 +368,27 @@ const DIALOGS: readonly Case[] = [
     read: () => rowsOf('quotas'),
     left: ['client-id importer producer_byte_rate 2000'],
   },
+  {
+    name: 'RestoreSnapshotDialog: the snapshot is deleted',
+    arrange: () => takeSnapshot().then(() => fill('newer', 'kept')),
+    path: 'testing/snapshots',
+    open: 'Restore',
+    names: ['snapshot 1'],
+    change: () => fetch(`${kafka.adminUrl}/testing/snapshots/1`, { method: 'DELETE' }),
+    refusal: GONE,
+    read: valuesOf('newer'),
+    left: 'kept;',
+  },
+  {
+    name: 'DeleteSnapshotDialog: a snapshot is taken',
+    arrange: takeSnapshot,
+    path: 'testing/snapshots',
+    open: 'Delete',
+    names: ['snapshot 2'],
+    change: takeSnapshot,
+    read: snapshotIds,
+    left: [3],
+  },
 ];
 
 async function labels(): Promise<(string | null)[]> {
@@ -369,6 +399,7 @@ it.each(DIALOGS.map((it) => [it.name, it] as const))('%s', async (name, it) => {
   await it.arrange();
   await ui.open(it.path);
   await (typeof it.open === 'string' ? ui.click(it.open) : it.open());
+  await ui.dialog.waitFor();
   await it.choose?.();
   await ui.submitButton.and(ui.page.locator(':enabled')).waitFor();
   const opened = await labels();

@@ -56,6 +56,7 @@ it('advances the clock, and restores a snapshot', async () => {
   await runCommand(['produce', 'later', 'b', '-b', broker.bootstrapServers]);
   await page.getByRole('link', { name: 'Snapshots' }).click();
   await page.getByRole('button', { name: 'Restore' }).click();
+  await page.getByRole('button', { name: 'Restore snapshot 1' }).click();
   await expect
     .poll(async () => {
       const { stdout } = await runCommand(['topics', 'list', '-b', broker.bootstrapServers]);

@@ -18,6 +18,11 @@ import { FaultDialog } from '../fault-form.tsx';
 import { IS_TEST_CLUSTER } from '../features.ts';
 import { formatNumber, formatTime } from '../format.ts';
 import { linkTo } from '../location.ts';
+import {
+  DeleteSnapshotDialog,
+  listSnapshots,
+  RestoreSnapshotDialog,
+} from '../snapshot-dialogs.tsx';
 import { type LoadState, usePolling } from '../use-polling.ts';
 
 const EVERY_MS = 2000;
@@ -259,11 +264,8 @@ function Clock(): JSX.Element {
   );
 }
 
-type Snapshot = { readonly id: number; readonly timestamp: number };
-
 function Snapshots(): JSX.Element {
-  const load = (): Promise<Items<Snapshot>> => get('/testing/snapshots');
-  const loaded = usePolling('snapshots', load, EVERY_MS);
+  const loaded = usePolling('snapshots', listSnapshots, EVERY_MS);
   const { answer } = loaded;
   const { act, isBusy, status } = useActions(loaded);
   return (
@@ -293,26 +295,18 @@ function Snapshots(): JSX.Element {
             : 'No snapshots yet. Snapshots require a broker started with --memory.'
         }
       >
-        {(answer?.items ?? []).map(({ id, timestamp }) => (
-          <tr key={id}>
-            <td class="number">{id}</td>
-            <td>{formatTime(timestamp)}</td>
+        {(answer ?? []).map((it) => (
+          <tr key={it.id}>
+            <td class="number">{it.id}</td>
+            <td>{formatTime(it.timestamp)}</td>
             <td>
               <span class="tools">
-                <button
-                  type="button"
-                  disabled={isBusy}
-                  onClick={() => act(['POST', `snapshots/${id}`], `Restored snapshot ${id}`)}
-                >
-                  Restore
-                </button>
-                <button
-                  type="button"
-                  disabled={isBusy}
-                  onClick={() => act(['DELETE', `snapshots/${id}`], `Deleted snapshot ${id}`)}
-                >
-                  Delete
-                </button>
+                <DialogButton name="Restore">
+                  <RestoreSnapshotDialog snapshot={it} />
+                </DialogButton>
+                <DialogButton name="Delete">
+                  <DeleteSnapshotDialog snapshot={it} />
+                </DialogButton>
               </span>
             </td>
           </tr>
