@@ -201,6 +201,12 @@ it.each([
   expect(await decodedIn(`short-${name}`, part)).toEqual(['{"n":8192}']);
 });
 
+it('finds the subject of a topic on the first page, however many others contain its name', async () => {
+  for (const subject of ['a.visits-value', 'visits-value']) await register(subject, 'AVRO', ORDER);
+  const { body } = await ask<SubjectList>('GET', 'schemas?search=visits-value&limit=1');
+  expect(body).toMatchObject({ count: 2, subjects: [{ subject: 'visits-value' }] });
+});
+
 it('lists subjects, and shows their versions', async () => {
   await register('=cmd', 'AVRO', '"string"');
   await register('grown-value', 'AVRO', ORDER);

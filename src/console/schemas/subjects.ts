@@ -39,6 +39,8 @@ export function findSubjects(view: RegistryView, search: string, page: Page): Su
   const found = listSubjects(view, ALL_CONTEXTS, 'none').filter((it) =>
     it.toLowerCase().includes(wanted),
   );
+  // The produce form looks for a topic's subject on the first page.
+  found.sort((a, b) => Number(b === search) - Number(a === search));
   return {
     count: found.length,
     subjects: paginate(found, page).items.map((subject) => summaryOf(view, subject)),
