@@ -1,11 +1,13 @@
 /** Tests the streamed search and the export of the console's API. */
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
+import { TransactionLabeller } from '../../src/client/consumer/transaction-labels.ts';
 import type { Download, RecordRequest, ScanProgress } from '../../src/console/api-types.ts';
 import { openDecoder } from '../../src/console/records/decoders.ts';
+import { readOldest } from '../../src/console/records/read-ranges.ts';
 import { type Broker, startBroker } from '../../src/index.ts';
 import { POSTPONED_RETENTION } from '../support/retention.ts';
 import { callApi, tokenOf } from './api-client.ts';
-import { fillTopic } from './fill-topic.ts';
+import { fillTopic, withClient } from './fill-topic.ts';
 
 let broker: Broker;
 let own: Record<string, string>;
@@ -95,4 +97,15 @@ it.each([
 ])('decodes as %s: %s', async (name, hex, text) => {
   const decode = await openDecoder(name, () => Promise.reject(new Error('not needed')));
   expect(decode!(Buffer.from(hex, 'hex')).json).toBe(text);
+});
+
+it('reads the oldest records of many short partitions together, in the order of the partitions', async () => {
+  const records = Array.from({ length: 60 }, (_, i) => ({ value: `${i}`, partition: i >> 1 }));
+  await fillTopic(broker, 'wide', 30, records);
+  // Each poll's batches are labelled once.
+  const polls = vi.spyOn(TransactionLabeller.prototype, 'label');
+  onTestFinished(() => polls.mockRestore());
+  const found = await withClient(broker, (it) => readOldest(it, 'wide', 41));
+  expect(found.map((it) => `${it.value}`)).toEqual(records.slice(0, 41).map((it) => it.value));
+  expect(polls.mock.calls.length).toBeLessThan(5);
 });

@@ -75,17 +75,26 @@ export async function readOldest(
   const admin = new Admin(client);
   const topic = await admin.topics.describeOne(name);
   const logs = await admin.offsets.ranges([topic]);
-  const found: FetchedRecord[] = [];
-  for (const { partitionIndex: partition } of topic.partitions) {
+  const unread = topic.partitions.flatMap(({ partitionIndex: partition }) => {
     const log = logs.get(topicPartitionKey({ topic: name, partition }));
-    if (log === undefined || log.start === log.end) continue;
-    const range = { partition, from: log.start, until: log.end };
-    for await (const { records } of readRanges(client, topic, [range])) {
-      found.push(...records.slice(0, count - found.length));
-      if (found.length === count) return found;
+    if (log === undefined || log.start === log.end) return [];
+    return { partition, from: log.start, until: log.end, read: [] as FetchedRecord[] };
+  });
+  const found: FetchedRecord[] = [];
+  while (found.length < count && unread.length > 0) {
+    // Short partitions share their fetches. Offsets can outnumber records, so another round may be needed.
+    const ranges: typeof unread = [];
+    for (let offsets = found.length; offsets < count && unread.length > 0; ) {
+      offsets += unread[0]!.until - unread[0]!.from;
+      ranges.push(unread.shift()!);
     }
+    for await (const { range, records } of readRanges(client, topic, ranges)) {
+      range.read.push(...records.slice(0, count));
+      if (range.read.length >= count) range.until = range.from;
+    }
+    found.push(...ranges.flatMap(({ read }) => read));
   }
-  return found;
+  return found.slice(0, count);
 }
 
 function recordsOf(batch: FetchedBatch): FetchedRecord[] {
