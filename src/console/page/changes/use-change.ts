@@ -5,8 +5,11 @@ import { callApi, LostResponseError } from '../api-client.ts';
 import { refreshPage } from '../use-polling.ts';
 import { showResult } from './result.tsx';
 
-/** A sentence that says what was done, optionally with the page to open. Null if nothing in the cluster has changed. */
-export type Outcome = string | { readonly text: string; readonly link: string } | null;
+/**
+ * A sentence that says what was done, after which the page is loaded again. As an object, it has the page to open
+ * instead, or a null `link` if the change does not affect this page. Null if nothing in the cluster has changed.
+ */
+export type Outcome = string | { readonly text: string; readonly link: string | null } | null;
 
 type Change = {
   readonly isBusy: boolean;
@@ -40,7 +43,7 @@ export function useChange(): Change {
       if (outcome === null) return true;
       // A user who has gone to another page in the meantime stays there.
       if (typeof outcome === 'string' || state.hasLeft) await refreshPage();
-      else location.hash = outcome.link;
+      else if (outcome.link !== null) location.hash = outcome.link;
       showResult(typeof outcome === 'string' ? outcome : outcome.text);
       return true;
     } catch (error) {

@@ -9,7 +9,7 @@ import type {
   WrittenRecord,
 } from '../../api-types.ts';
 import { Dialog } from '../changes/dialog.tsx';
-import { useSendOnce } from '../changes/use-change.ts';
+import { type Outcome, useSendOnce } from '../changes/use-change.ts';
 import {
   Checkbox,
   ErrorMessage,
@@ -61,7 +61,7 @@ export function ProduceDialog(props: Props): JSX.Element {
   const valueSchema = useSchemaChoice(isTombstone ? NO_SCHEMA : offerFor('value'), record?.value);
   const isReady = isPlain || (subjects.answer !== null && keySchema.isReady && valueSchema.isReady);
   const sendOnce = useSendOnce();
-  const produce = async (): Promise<string> => {
+  const produce = async (): Promise<Outcome> => {
     const made: NewRecord = {
       topic,
       partition: partition === '' ? null : Number(partition),
@@ -76,7 +76,8 @@ export function ProduceDialog(props: Props): JSX.Element {
       }),
     };
     const written = await sendOnce<WrittenRecord>('/console/api/records', made);
-    return `Sent to partition ${written.partition} of ${topic}, at offset ${written.offset}`;
+    const text = `Sent to partition ${written.partition} of ${topic}, at offset ${written.offset}`;
+    return topic === source.name ? text : { text, link: null };
   };
   return (
     <Dialog

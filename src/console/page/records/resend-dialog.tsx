@@ -5,7 +5,7 @@ import type { Resend, ResendResult, TopicView } from '../../api-types.ts';
 import { ask } from '../api-client.ts';
 import { Dialog } from '../changes/dialog.tsx';
 import { topicTarget } from '../changes/target.ts';
-import { useSendOnce } from '../changes/use-change.ts';
+import { type Outcome, useSendOnce } from '../changes/use-change.ts';
 import { Checkbox, ErrorMessage, Field } from '../components.tsx';
 import { formatCount } from '../format.ts';
 import { useLoaded } from '../use-polling.ts';
@@ -28,11 +28,14 @@ export function ResendDialog({ source, request, scope }: Props): JSX.Element {
   const to = prefersOriginal && originals !== '' ? null : topic.trim();
   const records = preview === null ? 'the records' : formatCount(preview.count, 'record');
   const what = to === '' ? records : `${records} to ${to ?? originals}`;
-  const send = async (): Promise<string> => {
+  const send = async (): Promise<Outcome> => {
     // The end offsets of the preview keep out the records that have arrived since.
-    const { until, count } = preview!;
+    const { until, count, originalTopics } = preview!;
     await sendOnce(PATH, { ...request, until, count, to } satisfies Resend);
-    return `Sent ${what}`;
+    const text = `Sent ${what}`;
+    return (to === null ? originalTopics : [to]).includes(source.name)
+      ? text
+      : { text, link: null };
   };
   return (
     <Dialog
