@@ -183,6 +183,8 @@ export type DecodedBytes = {
   readonly subject: string | null;
   /** The name of the Protobuf message type. */
   readonly message?: string;
+  /** The bytes as a long, if nothing in the topic rules that reading out. */
+  readonly long?: string;
 };
 
 export type HeaderView = {

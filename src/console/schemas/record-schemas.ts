@@ -2,7 +2,7 @@
  * Decodes keys and values to JSON, with the schemas that they refer to.
  *
  * A big-endian long from 2^24 up has the form of Confluent's wire format: a zero byte, a schema id and three bytes of
- * payload. Eight bytes are therefore decoded only with more evidence than their id: see `isMeant`.
+ * payload. Eight bytes are therefore decoded only with more evidence than their id: see `readingOf`.
  */
 import { UserError } from '../../base/user-error.ts';
 import type { Client } from '../../client/client.ts';
@@ -46,6 +46,8 @@ export type SchemaData = {
   readonly subject: string | null;
   /** The name of the Protobuf message type. */
   readonly message?: string;
+  /** The bytes as a long, if nothing in the topic rules that reading out. */
+  readonly long?: string;
 };
 
 export type SchemaReader = {
@@ -186,8 +188,13 @@ export class RecordSchemas implements SchemaReader {
     const framed = framedPart(record, part);
     if (framed === null || framed.schemaId === NO_ID) return null;
     const schema = this.schemaOf(record, part, framed);
-    if (mayBeLong(record, part, framed) && !(schema && this.isMeant(schema, record, part)))
-      return null;
+    if (mayBeLong(record, part, framed)) {
+      if (schema === null) return null;
+      const reading = this.readingOf(schema, record, part);
+      if (reading === 'long') return null;
+      if (reading === 'both')
+        return { ...decode(schema, framed), long: `${record[part]!.readBigInt64BE()}` };
+    }
     if (schema !== null) return decode(schema, framed);
     const why = this.problem ?? 'not found in any schema registry of this cluster';
     return { json: null, note: `schema ${framed.schemaId}: ${why}`, subject: null };
@@ -198,19 +205,25 @@ export class RecordSchemas implements SchemaReader {
   }
 
   /**
-   * Returns whether eight bytes were written with the schema whose id they seem to have. A subject that is named after
-   * its record is evidence only for a value, because long keys are common beside such values.
+   * Decides whether eight bytes were written with the schema whose id they seem to have. A subject that is named after
+   * its record counts only for a value, because long keys are common beside such values. Unless that subject also
+   * names the topic, the value may be either.
    */
-  private isMeant(schema: OpenSchema, record: FetchedRecord, part: RecordPart): boolean {
-    if (isOfTopic(schema, record, part)) return true;
+  private readingOf(
+    schema: OpenSchema,
+    record: FetchedRecord,
+    part: RecordPart,
+  ): 'schema' | 'long' | 'both' {
+    if (isOfTopic(schema, record, part)) return 'schema';
     const { hasNumbers, hasSchemaData } = this.evidence![part];
-    if (hasNumbers) return false;
+    if (hasNumbers) return 'long';
     const framed = framedPart(record, part)!;
     const key = schemaKey(framed.schemaId, topicSubject(record.topic, part));
-    if (hasSchemaData || !this.onlyInLongs.has(key)) return true;
+    if (hasSchemaData || !this.onlyInLongs.has(key)) return 'schema';
     const name = decode(schema, framed).message ?? recordNameOf(schema);
-    const names = name === null ? [] : [name, `${record.topic}-${name}`];
-    return part === 'value' && names.some((it) => schema.subjects?.includes(it));
+    if (part === 'key' || name === null) return 'long';
+    if (schema.subjects?.includes(`${record.topic}-${name}`)) return 'schema';
+    return schema.subjects?.includes(name) ? 'both' : 'long';
   }
 
   private evidenceIn(sample: readonly FetchedRecord[], part: RecordPart): Evidence {

@@ -8,7 +8,7 @@ import { withSchemaId } from '../../../src/schema/core/schema-id.ts';
 import type { TestPlan } from '../../../src/testing/http/test-launch.ts';
 import { Odradek } from '../../cli/program-process.ts';
 import { fillTopic, springHeaders, type TestRecord, withClient } from '../../console/fill-topic.ts';
-import { startHungConsumer } from '../../console/troubled-clients.ts';
+import { kafkaOf, startHungConsumer } from '../../console/troubled-clients.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { until } from '../../support/until.js';
 import { ConsolePage, NARROW } from './console-page.ts';
@@ -301,6 +301,29 @@ it('disables Reset while a group is active, and says why once', async () => {
   expect(await ui.submitButton.isDisabled()).toBe(true);
 });
 
+it.each([
+  ['Delete', 'leaving', 'leaving has active members: stop them'],
+  ['Delete offsets', 'moving', 'moving has members that consume moving: stop them'],
+])('completes %s of a busy group once its consumer has stopped', async (button, group, reason) => {
+  const commit = (offset: number): Promise<void> =>
+    withClient(kafka, (it) => commitOffsets(it, group, [{ topic: group, partition: 0, offset }]));
+  await fill(group, ['a', 'b']);
+  await commit(1);
+  const consumer = kafkaOf(kafka, group).consumer({ groupId: group, maxWaitTimeInMs: 100 });
+  onTestFinished(() => consumer.disconnect());
+  await consumer.subscribe({ topic: group });
+  await consumer.run({ autoCommit: false, eachMessage: async () => {} });
+  await ui.open(`groups/${group}`);
+  await ui.click(button);
+  await consumer.commitOffsets([{ topic: group, partition: 0, offset: '2' }]);
+  expect(await ui.submitButton.isEnabled()).toBe(true);
+  await ui.confirm();
+  expect(await ui.outcome()).toContain(reason);
+  await consumer.disconnect();
+  await ui.complete();
+  expect(await withClient(kafka, (_, admin) => admin.groups.offsets(group))).toEqual([]);
+});
+
 it('disables Stop, Kill and Restart for a single broker', async () => {
   await ui.open('testing/brokers');
   for (const action of ['Stop', 'Kill', 'Restart'])
@@ -338,6 +361,43 @@ it('does not show or search a long key by the schema whose id it resembles', asy
   await text(/^\d match/);
   expect(await rows().locator('.key').allTextContents()).toEqual([key.toString('hex')]);
 });
+
+it('shows both readings of a value that may be a long or a record of its subject', async () => {
+  const id = await other.register('Tick', avroRecord('Tick', 'n'));
+  const bytes = withSchemaId(id, Buffer.from('808001', 'hex'));
+  const valuesOf = async (topic: string): Promise<string[]> => {
+    await ui.open(`topics/${topic}`);
+    await text(/^\d shown/);
+    return rows().locator('td:nth-child(5)').allTextContents();
+  };
+  await fill('ticks', [{ value: bytes }]);
+  expect(await valuesOf('ticks')).toEqual([`{"n":8192} or the long ${bytes.readBigInt64BE()}`]);
+  await fill('ticks', [{ value: withSchemaId(id, Buffer.of(2)) }]);
+  expect(await valuesOf('ticks')).toEqual(['{"n":1}', '{"n":8192}']);
+});
+
+it.each(['Resend this record', 'Edit and send again'])(
+  'does not repeat a search after %s to another topic',
+  async (button) => {
+    const topic = `sifted-${button.length}`;
+    await Promise.all([fill(topic, ['needle']), fill(`${topic}-out`)]);
+    await ui.open(`topics/${topic}?contains=needle`);
+    await rows().click();
+    const searches: string[] = [];
+    await ui.page.route('**/records/search', (it) => {
+      searches.push(it.request().postDataJSON().search);
+      return it.fallback();
+    });
+    onTestFinished(() => ui.page.unrouteAll({ behavior: 'ignoreErrors' }));
+    await ui.click(button);
+    await field('Target topic').fill(`${topic}-out`);
+    await ui.complete();
+    await ui.page.getByLabel('Contains').fill('hay');
+    await ui.click('Show');
+    await text('No record matches.');
+    expect(searches).toEqual(['hay']);
+  },
+);
 
 it('searches only the decoded text with a chosen decoder', async () => {
   await fill(
@@ -476,6 +536,7 @@ it('shows the progress and the result of a snapshot and a restore', async () => 
   ] as const) {
     const release = await ui.hold('POST', '**/testing/snapshots{,/1}');
     await ui.click(button);
+    if (button === 'Restore') await ui.confirm();
     await text('Working …');
     release();
     await text(result);

@@ -136,6 +136,7 @@ function noteOf(bytes: DisplayBytes): string {
   const notes = [formatSize(sizeBytes)];
   if (decoded !== undefined) notes.push(decoded.note);
   if (decoded?.message !== undefined) notes.push(`message ${decoded.message}`);
+  if (decoded?.long !== undefined) notes.push(`or the long ${decoded.long}`);
   if (displayValue(bytes).isCut) notes.push('truncated: Export has all of it');
   const number = isHex && !isCut && decoded === undefined ? numberIn(text) : null;
   if (number !== null) notes.push(`as an integer: ${formatNumber(number)}`);

@@ -75,6 +75,7 @@ function Excerpt({ bytes }: { readonly bytes: DisplayBytes | null }): JSX.Elemen
   return (
     <code class={failure ? 'late' : isHex ? 'dim' : ''} title={failure}>
       {text.slice(0, EXCERPT_CHARS)}
+      {bytes.decoded?.long && <span class="dim"> or the long {bytes.decoded.long}</span>}
     </code>
   );
 }
