@@ -4,6 +4,7 @@ import { devNull } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { ConnectorView, Session } from '../../src/console/api-types.ts';
+import type { ConnectorDraft } from '../../src/console/connect/config-types.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { callApi, tokenOf } from './api-client.ts';
@@ -54,7 +55,7 @@ it('reports a failed task, restarts it, lists its offsets, and pauses it', async
   await act({ action: 'restart' });
 });
 
-it("keeps a connector's secrets on the server when its config is read and saved", async () => {
+it("keeps a connector's secrets on the server, and saves only the changed settings", async () => {
   await using kafka = await startTestBroker({ console: true, timeoutMs: 90_000, connect: {} });
   const secrets = {
     'value.converter.basic.auth.user.info': 'a:hunter2',
@@ -79,6 +80,24 @@ it("keeps a connector's secrets on the server when its config is read and saved"
   });
   const stored = await (await fetch(`${kafka.connectUrl}/connectors/out/config`)).json();
   expect(stored).toMatchObject({ topics: 'refunds', ...secrets });
+  const opened = (await callApi<ConnectorDraft>(kafka, 'GET', 'connector/config?name=out', token))
+    .body;
+  const save = async (changes: object): Promise<string> => {
+    const draft = { ...opened, config: { ...opened.config, ...changes } };
+    return JSON.stringify((await callApi(kafka, 'PUT', 'connector?name=out', token, draft)).body);
+  };
+  const secret = 'value.converter.basic.auth.user.info';
+  expect(await save({ [secret]: '[hidden]new' })).toContain('contains the placeholder');
+  // Each save is based on the same opened config, so the earlier ones stand for another client's.
+  expect(await save({ [secret]: 'a:rotated' })).toBe('{}');
+  expect(await save({ [secret]: 'a:mine' })).toContain(`another client has changed ${secret}`);
+  expect(await save({ topics: 'returns' })).toBe('{}');
+  expect(await save({ 'tasks.max': '2' })).toBe('{}');
+  expect(await (await fetch(`${kafka.connectUrl}/connectors/out/config`)).json()).toMatchObject({
+    [secret]: 'a:rotated',
+    topics: 'returns',
+    'tasks.max': '2',
+  });
   // Saving must not create a connector again that has been deleted meanwhile.
   expect((await callApi(kafka, 'DELETE', 'connector?name=out', token)).status).toBe(200);
   expect((await callApi(kafka, 'PUT', 'connector?name=out', token, changed)).status).toBe(404);
