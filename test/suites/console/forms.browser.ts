@@ -8,7 +8,7 @@ import { withSchemaId } from '../../../src/schema/core/schema-id.ts';
 import type { TestPlan } from '../../../src/testing/http/test-launch.ts';
 import { Odradek } from '../../cli/program-process.ts';
 import { fillTopic, springHeaders, type TestRecord, withClient } from '../../console/fill-topic.ts';
-import { kafkaOf, startHungConsumer } from '../../console/troubled-clients.ts';
+import { startHungConsumer } from '../../console/troubled-clients.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { until } from '../../support/until.js';
 import { ConsolePage, NARROW } from './console-page.ts';
@@ -299,29 +299,6 @@ it('disables Reset while a group is active, and says why once', async () => {
   await ui.click('Reset offsets');
   await ui.dialog.getByText('stop its members').waitFor();
   expect(await ui.submitButton.isDisabled()).toBe(true);
-});
-
-it.each([
-  ['Delete', 'leaving', 'leaving has active members: stop them'],
-  ['Delete offsets', 'moving', 'moving has members that consume moving: stop them'],
-])('completes %s of a busy group once its consumer has stopped', async (button, group, reason) => {
-  const commit = (offset: number): Promise<void> =>
-    withClient(kafka, (it) => commitOffsets(it, group, [{ topic: group, partition: 0, offset }]));
-  await fill(group, ['a', 'b']);
-  await commit(1);
-  const consumer = kafkaOf(kafka, group).consumer({ groupId: group, maxWaitTimeInMs: 100 });
-  onTestFinished(() => consumer.disconnect());
-  await consumer.subscribe({ topic: group });
-  await consumer.run({ autoCommit: false, eachMessage: async () => {} });
-  await ui.open(`groups/${group}`);
-  await ui.click(button);
-  await consumer.commitOffsets([{ topic: group, partition: 0, offset: '2' }]);
-  expect(await ui.submitButton.isEnabled()).toBe(true);
-  await ui.confirm();
-  expect(await ui.outcome()).toContain(reason);
-  await consumer.disconnect();
-  await ui.complete();
-  expect(await withClient(kafka, (_, admin) => admin.groups.offsets(group))).toEqual([]);
 });
 
 it('disables Stop, Kill and Restart for a single broker', async () => {

@@ -1,6 +1,6 @@
 /** Tests the console's lists, and its pages for groups, schemas and configs, in a browser. */
 import { Kafka, logLevel } from 'kafkajs';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { topicResource } from '../../../src/client/admin/configs.ts';
 import { commitOffsets } from '../../../src/client/commit-offsets.ts';
 import { type Broker, startBroker } from '../../../src/index.ts';
@@ -144,6 +144,27 @@ it('deletes a group', async () => {
   await ui.page.getByRole('heading', { name: 'Groups' }).waitFor();
   const groups = await withClient(broker, (_, admin) => admin.groups.list());
   expect(groups.map(({ groupId }) => groupId)).not.toContain('obsolete');
+});
+
+it.each([
+  ['Delete', 'leaving', 'leaving has active members: stop them'],
+  ['Delete offsets', 'moving', 'moving has members that consume moving: stop them'],
+])('completes %s of a busy group once its consumer has stopped', async (button, group, reason) => {
+  await fillTopic(broker, group, 1, [{ value: 'a' }, { value: 'b' }]);
+  await commit(group, 1, group);
+  const consumer = kafkaOf(group).consumer({ groupId: group, maxWaitTimeInMs: 100 });
+  onTestFinished(() => consumer.disconnect());
+  await consumer.subscribe({ topic: group });
+  await consumer.run({ autoCommit: false, eachMessage: async () => {} });
+  await ui.open(`groups/${group}`);
+  await ui.click(button);
+  await consumer.commitOffsets([{ topic: group, partition: 0, offset: '2' }]);
+  expect(await ui.submitButton.isEnabled()).toBe(true);
+  await ui.confirm();
+  expect(await ui.outcome()).toContain(reason);
+  await consumer.disconnect();
+  await ui.complete();
+  expect(await withClient(broker, (_, admin) => admin.groups.offsets(group))).toEqual([]);
 });
 
 it('draws no focus ring around the page after navigation by keyboard', async () => {

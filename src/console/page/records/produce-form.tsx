@@ -76,8 +76,7 @@ export function ProduceDialog(props: Props): JSX.Element {
       }),
     };
     const written = await sendOnce<WrittenRecord>('/console/api/records', made);
-    const text = `Sent to partition ${written.partition} of ${topic}, at offset ${written.offset}`;
-    return topic === source.name ? text : { text, link: null };
+    return outcomeOf(written, topic, source);
   };
   return (
     <Dialog
@@ -109,6 +108,11 @@ export function ProduceDialog(props: Props): JSX.Element {
       <PairFields noun="header" pairs={headers} onChange={setHeaders} />
     </Dialog>
   );
+}
+
+function outcomeOf(written: WrittenRecord, topic: string, source: TopicView): Outcome {
+  const text = `Sent to partition ${written.partition} of ${topic}, at offset ${written.offset}`;
+  return topic === source.name ? text : { text, link: null };
 }
 
 type UnknownProps = Destination & {
