@@ -88,6 +88,13 @@ async function restartCrashed(
   }
   enterDirectoryOf(status);
   const { settings, options } = invocation;
+  const { record } = options;
+  const recordings = (record ? [`${record}`, `${record}.before`] : []).filter(existsSync);
+  if (recordings.length > 0) {
+    throw new UserError(
+      `${crash}, and a restart would overwrite its recording: move or delete ${recordings.join(' and ')} in ${status.directory}`,
+    );
+  }
   const lost = status.dataDirs === null ? ', and its data was in memory' : '';
   printNote(`odradek: ${crash}${lost}: starting it again`);
   // No variable had set anything, so those of this shell must not either.

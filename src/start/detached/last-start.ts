@@ -92,7 +92,10 @@ function passwordsOf(settings: readonly string[], options: Invocation['options']
   );
   const names = [
     ...((options['user'] as string[]).length > 0 ? ['--user'] : []),
-    ...configs.map((it) => it.split('=', 1)[0]!).filter((key) => SECRET_CONFIG.test(key)),
+    // A value can hold further settings, as that of `KAFKA_OPTS` does.
+    ...configs
+      .filter((it) => SECRET_CONFIG.test(it.slice(0, it.lastIndexOf('='))))
+      .map((it) => it.split('=', 1)[0]!),
     ...withUrl.map((name) => `--${name.replace(/[A-Z]/g, '-$&').toLowerCase()}`),
     ...(settings.some((it) => URL_WITH_PASSWORD.test(it)) ? ['a setting'] : []),
   ];

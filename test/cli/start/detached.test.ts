@@ -8,6 +8,7 @@ import {
   readdirSync,
   readFileSync,
   realpathSync,
+  renameSync,
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -161,6 +162,27 @@ it('a start does not name the registry if that has stored no schema', async () =
   await detach(['--schema-registry', '0']);
   await odradek(['stop']);
   expect((await odradek(DETACH)).stderr).toBe('');
+  await odradek(['stop']);
+});
+
+it('stores no password that is inside the value of a setting', async () => {
+  await detach(['--memory', '-o', 'metric.options=-Djavax.net.ssl.keyStorePassword=hush']);
+  const control = readdirSync(directory).find((it) => it.startsWith('odradek-detached'))!;
+  const name = controlFiles().find((it) => it.endsWith('.start'))!;
+  const stored = readFileSync(join(directory, control, name), 'utf8');
+  expect(stored).not.toContain('hush');
+  expect(stored).toContain('the password of metric.options');
+  await odradek(['stop']);
+});
+
+it('restart does not overwrite the recording of a crash', async () => {
+  await crash(await detach(['--memory', '--record', 'run.odr']));
+  expect(await odradek(['restart'])).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('move or delete run.odr'),
+  });
+  renameSync(join(directory, 'run.odr'), join(directory, 'crash.odr'));
+  expect((await odradek(['restart'])).code).toBe(0);
   await odradek(['stop']);
 });
 
