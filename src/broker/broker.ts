@@ -9,7 +9,6 @@
 
 import { type HandoverClient, takeClients } from './connection-handover.ts';
 import type { ConnectionInfo, TransportEvents } from './connections/transport.ts';
-import { securityProtocolText } from './core/why/formatting.ts';
 import { offerBatches } from './handlers/records/offer-batches.ts';
 import { type Intervention, intervene } from './interventions.ts';
 import type { BrokerOptions } from './node-parts.ts';
@@ -154,8 +153,7 @@ export class Broker extends Parts implements TransportEvents {
 
   onTurnedAway(host: string, listenerName: string, reason: string): void {
     const client = { clientId: '', host, listenerName };
-    const protocol = securityProtocolText(this.config.listeners, listenerName);
-    this.connections.turnedAway.note(client, `${reason}${protocol}`, this.nowMs);
+    this.connections.turnedAway.note(client, reason, this.nowMs);
   }
 
   onDrained(connectionId: number): boolean {

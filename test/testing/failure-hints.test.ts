@@ -1,7 +1,9 @@
 /** The possible causes in a failure report, with the real KafkaJS, and ordinary programs for which it has none. */
 
 import { createRequire } from 'node:module';
+import { connect, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { connect as connectTls } from 'node:tls';
 import { expect, it, onTestFinished } from 'vitest';
 import { KAFKA_INITIAL_DELAY_MS } from '../../src/broker/core/hints/client-events.ts';
 import { Hints } from '../../src/broker/core/hints/hints.ts';
@@ -17,6 +19,7 @@ const { programs, kafkaAt, send, subscribed, consume } = createRequire(import.me
 
 type Options = NonNullable<Parameters<typeof startTestBroker>[0]>;
 
+const HOST = '127.0.0.1';
 const IMMEDIATE: Options = { config: { 'odradek.auto.create.immediate': true } };
 const ORDERS: Options = { topics: { orders: {} } };
 const SKIPPED =
@@ -252,4 +255,52 @@ it('gives each test on a shared broker only the causes for its own names', async
   expect(causesIn(await own.report())).toEqual([expect.stringContaining('skipped offsets 0 to 1')]);
   expect(causesIn(await other.report())).toEqual([]);
   await Promise.all([own.close(), other.close()]);
+});
+
+it.each<[string, Options, (port: number) => Socket[], RegExp]>([
+  [
+    'plaintext for TLS',
+    { tls: true, users: { shop: 'secret' } },
+    (port) => [connect(port, HOST).end('\0\0\0\x0a\0\x12\0\0\0\0\0\x01\0\0')],
+    /wrong version number; its clients need security.protocol=SASL_SSL;/,
+  ],
+  [
+    'TLS for plaintext',
+    {},
+    (port) => [connectTls(port, HOST)],
+    /; its clients need security.protocol=PLAINTEXT;/,
+  ],
+  [
+    'an untrusted certificate',
+    { tls: true },
+    (port) => [connectTls(port, HOST)],
+    /TLS handshake: [^;]*; the client has disconnected/,
+  ],
+  [
+    'too large a request',
+    {},
+    (port) => [connect(port, HOST).end('\x7f\0\0\0')],
+    /socket.request.max.bytes is \d+; the client has disconnected/,
+  ],
+  [
+    'too many connections',
+    { config: { 'max.connections.per.ip': 3 } },
+    (port) => [1, 2, 3, 4].map(() => connect(port, HOST)),
+    /max.connections.per.ip is reached; the client has disconnected/,
+  ],
+])('names the security protocol only if it is the mistake: %s', async (_, options, open, line) => {
+  const kafka = await start(options);
+  for (const socket of open(Number(kafka.bootstrapServers.split(':')[1]))) {
+    socket.on('error', () => {}).resume();
+    onTestFinished(() => void socket.destroy());
+  }
+  await expect.poll(() => kafka.report(), { timeout: 30_000 }).toContain('was rejected');
+  expect(causesIn(kafka.report())).toEqual([expect.stringMatching(line)]);
+});
+
+it('names a late second member in a group whose offsets the test has set', async () => {
+  const kafka = await start({ topics: { invoices: {} } });
+  await kafka.group('billing').reset({ topics: ['invoices'] });
+  await programs.twoMembers(kafkaAt(kafka.bootstrapServers));
+  expect(causesIn(kafka.report())).toEqual([expect.stringContaining('joined the new group')]);
 });

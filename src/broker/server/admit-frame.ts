@@ -42,9 +42,8 @@ export function admitFrame(
     broker.authenticator.fail(connection, { ticket, response: null }, reason);
   } else {
     const { listenerName } = connection.requester;
-    const protocol = session.identity
-      ? ''
-      : securityProtocolText(broker.config.listeners, listenerName);
+    const listener = broker.config.listeners.find(({ name }) => name === listenerName);
+    const protocol = session.identity ? '' : securityProtocolText(listener?.securityProtocol);
     broker.authenticator.logRejection(connection, `${reason}${protocol}`);
     broker.connections.close(connection);
   }

@@ -34,7 +34,15 @@ const shared: Buffer = Buffer.allocUnsafeSlow(64 * 1024);
 /** The first two bytes of a TLS handshake: record type 22 and major version 3. */
 const TLS_HANDSHAKE = 0x1603;
 
-export class FrameTooLargeError extends Error {}
+export class FrameTooLargeError extends Error {
+  /** Whether the supposed size is the start of another protocol, such as TLS. */
+  readonly isOtherProtocol: boolean;
+
+  constructor(message: string, isOtherProtocol: boolean = false) {
+    super(message);
+    this.isOtherProtocol = isOtherProtocol;
+  }
+}
 
 /** Frame size that is always allowed before authentication. Only unusually large tokens need more. */
 const PRE_AUTH_FRAME_BYTES = 64 * 1024;
@@ -251,6 +259,7 @@ export class FrameSplitter {
       const other = otherProtocol(frameBytes);
       throw new FrameTooLargeError(
         other === null ? problem : `${other}, which this listener does not accept (${problem})`,
+        other !== null,
       );
     }
     if (this.preAuthMemory !== null && frameBytes > PRE_AUTH_FRAME_BYTES) {

@@ -20,6 +20,7 @@ import { decodeRecords, type ReadRecord } from './records.ts';
 
 /** The number of records that a timeout error shows. */
 const SHOWN_RECORDS_MAX = 10;
+const NO_TOPIC = 'there is no such topic';
 
 export type ReadResult = {
   readonly records: ReadRecord[];
@@ -46,10 +47,12 @@ export async function readRecords(
     await reader.readToEnd(deadline, count);
     const isEnough = reader.recordCount >= (count ?? 0);
     if (!reader.exists) {
-      if (!isEnough) return { instead: 'there is no such topic' };
+      // Only the last poll of a wait lists all topics.
+      if (!isEnough && deadline.remainingMs > 0) return { instead: NO_TOPIC };
       const names = (await client.fetchMetadata(null)).topics.map(({ name }) => name ?? '');
       if (names.includes(topic)) return { instead: 'the topic has just been created' };
       const meant = findLikelyTypo(topic, names);
+      if (!isEnough) return { instead: meant ? `${NO_TOPIC}: did you mean ${meant}?` : NO_TOPIC };
       if (meant !== null)
         throw new Error(
           `topic ${topic} does not exist: did you mean ${meant}? If not, create the topic`,

@@ -74,13 +74,24 @@ describe.each<[string, RegExp | null]>([
 it.each([
   ['expectedDeadLetter', DEAD_LETTER],
   ['abortedOnPurpose', /aborted the transaction of test-tx/],
-  ['prefixedTopic', /wrote to dev.invoices, .*Did you mean invoices\?/],
+  ['prefixedTopic', /wrote to dev.invoices, which no consumer reads, and not to invoices$/],
 ])('only a wait for the missing output names %s', async (name, cause) => {
   await using kafka = await startTestBroker({ topics });
   await programs[name](kafka.bootstrapServers);
   expect(causesIn(kafka.report())).toEqual([]);
   expect(causesIn(await failWait(kafka))).toEqual([expect.stringMatching(cause)]);
   expect(await causesOfRun(name)).toEqual([]);
+});
+
+it("suggests a topic for a wait's typo, and does not blame the writer for it", async () => {
+  await using kafka = await startTestBroker({ topics });
+  await programs.committed(kafka.bootstrapServers);
+  await programs.otherOutputs(kafka.bootstrapServers);
+  expect(await failWait(kafka, 'invoicse')).toMatch(/no such topic: did you mean invoices\?$/);
+  // Neither name was declared, so either may be the typo.
+  expect(causesIn(await failWait(kafka, 'audits'))).toEqual([
+    'client shop wrote to audit, which no consumer reads, and not to audits',
+  ]);
 });
 
 it('omits a dead letter that the test has read, and names the next one', async () => {

@@ -14,6 +14,8 @@ const FAILURE_NAME = /-(?:dead|errors?|failed|failures?|invalid|rejected|poison|
 const MESSAGE_HEADER =
   /-(?:(?:exception|errors?|err|failure|dlq|dlt|dead-letter)-(?:message|msg|details?|description)|error|exception|reason)-$/;
 const CLASS_HEADER = /-(?:exception|errors?)-(?:cause-)?(?:fqcn|class|class-name|type|name|code)-$/;
+/** The error of a database driver can quote its URL, and the causes end up in the log of a CI job. */
+const PASSWORD = /(:\/\/[^\s/:]*:)[^\s/]*(?=@)|((?:password|pwd|secret)=)[^\s&;]+/gi;
 
 /** `refusal` is the error that the writer had just received. `isRead` means that a consumer has received the last record. */
 export type DeadLetter = DeadLetterEvent & {
@@ -45,7 +47,9 @@ export function errorInHeaders(headers: readonly RecordHeader[]): string | null 
     messages.at(-1) ??
     matching(CLASS_HEADER).at(-1);
   const text = header?.value?.toString('utf8', 0, 4 * ERROR_CHARS_MAX).trim();
-  return text ? excerpt(text.split(/\r?\n/)[0]!, ERROR_CHARS_MAX) : null;
+  // A header can hold a number in binary form.
+  if (!text || text.includes('\0')) return null;
+  return excerpt(text.split(/\r?\n/)[0]!.replace(PASSWORD, '$1$2***'), ERROR_CHARS_MAX);
 }
 
 export class DeadLetters {

@@ -47,8 +47,12 @@ export function deadLetterFinding(letter: DeadLetter): Finding {
   return { cause: 'deadLetter', sentence, topic };
 }
 
-export function strayWriteFinding({ clientId, topic, likelyTopic }: StrayWrite): Finding {
-  const sentence = `${clientText(clientId)} wrote to ${formatName(topic)}, which no consumer reads. ${didYouMean(likelyTopic)}`;
+export function strayWriteFinding(write: StrayWrite): Finding {
+  const { clientId, topic, likelyTopic, isMisspelled } = write;
+  const fact = `${clientText(clientId)} wrote to ${formatName(topic)}, which no consumer reads`;
+  const sentence = isMisspelled
+    ? `${fact}. ${didYouMean(likelyTopic)}`
+    : `${fact}, and not to ${formatName(likelyTopic)}`;
   return { cause: 'misspelledTopic', sentence, topic: likelyTopic };
 }
 

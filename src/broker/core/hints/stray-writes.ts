@@ -10,7 +10,8 @@ import { deadLetterNaming, hyphenated } from './dead-letters.ts';
 /** Bounds the topics whose names a failure compares. */
 const COMPARED_MAX = 20;
 
-export type StrayWrite = Write & { readonly likelyTopic: string };
+/** `isMisspelled` is false if the test may have the wrong name, or the topic may be the input of the likely one. */
+export type StrayWrite = Write & { readonly likelyTopic: string; readonly isMisspelled: boolean };
 
 type Write = { readonly clientId: string; readonly topic: string };
 
@@ -51,12 +52,15 @@ export class StrayWrites {
       const { topic } = write;
       if (!filled.has(topic)) return [];
       const isNew = this.autoCreated.find(topic) === true;
-      const isForAwaited =
-        awaited !== undefined &&
-        (isTypo(topic, awaited) || (isNew && !filled.has(awaited) && isVariant(topic, awaited)));
-      if (isForAwaited) return [{ ...write, likelyTopic: awaited }];
+      if (awaited !== undefined) {
+        const isClose = isTypo(topic, awaited);
+        const isMisspelled = isClose && current.some(({ name }) => name === awaited);
+        const isSimilar = isNew && !filled.has(awaited) && (isClose || isVariant(topic, awaited));
+        if (isMisspelled || isSimilar) return [{ ...write, likelyTopic: awaited, isMisspelled }];
+      }
       const likelyTopic = isNew ? findEmpty(topic) : null;
-      return likelyTopic !== null && isTypo(topic, likelyTopic) ? [{ ...write, likelyTopic }] : [];
+      if (likelyTopic === null || !isTypo(topic, likelyTopic)) return [];
+      return [{ ...write, likelyTopic, isMisspelled: true }];
     });
   }
 }

@@ -78,11 +78,7 @@ export function clientText(clientId: string): string {
   return clientId === '' ? 'a client without id' : `client ${formatName(clientId)}`;
 }
 
-/** Returns the end of a sentence about a client that may use the wrong security protocol. */
-export function securityProtocolText(
-  listeners: readonly { readonly name: string; readonly securityProtocol: string }[],
-  listenerName: string,
-): string {
-  const protocol = listeners.find(({ name }) => name === listenerName)?.securityProtocol;
+/** Returns the end of a sentence about a client that uses the wrong security protocol. */
+export function securityProtocolText(protocol: string | undefined): string {
   return protocol === undefined ? '' : `; its clients need security.protocol=${protocol}`;
 }

@@ -52,7 +52,7 @@ export type ListenerContext = {
   /** Schedules a tick after something was delivered to `events`. */
   readonly wake: () => void;
   /** Called before a socket is closed because it sent an invalid frame, or stalled with memory that others need. */
-  readonly onRefused: (socket: Socket, reason: string) => void;
+  readonly onRefused: (socket: Socket, reason: string, isOtherProtocol?: boolean) => void;
   /** Called when a socket has closed, before `events` is notified. */
   readonly forget: (connectionId: number) => void;
 };
@@ -234,7 +234,7 @@ export class ServerConnection
       else this.splitter.push(bytes);
     } catch (error) {
       if (!(error instanceof FrameTooLargeError)) throw error;
-      this.refuse(error.message);
+      this.refuse(error);
       this.commons.wake();
     }
     this.updateReading();
@@ -282,10 +282,10 @@ export class ServerConnection
     this.commons.budget.releaseRequest(this);
   }
 
-  private refuse(reason: string): void {
+  private refuse({ message, isOtherProtocol }: FrameTooLargeError): void {
     const { socket, commons } = this;
     this.isRefused = true;
-    commons.onRefused(socket, reason);
+    commons.onRefused(socket, message, isOtherProtocol);
     const delayMs = commons.logins?.failureDelayMs ?? 0;
     if (delayMs === 0) socket.destroy();
     else destroyAfter(socket.pause(), delayMs);

@@ -19,6 +19,7 @@ import { nowMs } from '../../../platform/real-time.ts';
 import { DEFAULT_HOST, DOCKER_LISTENER } from '../../../protocol/config/endpoints.ts';
 import type { MemoryLimits } from '../../connections/memory-limits.ts';
 import type { TransportEvents } from '../../connections/transport.ts';
+import { securityProtocolText } from '../../core/why/formatting.ts';
 import type { Disk } from '../../log/disk.ts';
 import { processDescriptors } from '../descriptor-budget.ts';
 import { MemoryBudget } from '../memory/memory-budget.ts';
@@ -365,9 +366,13 @@ export class TcpServer {
     listener: ListenAddress,
     reason: string,
     fields: Record<string, string | number>,
+    isOtherProtocol: boolean = false,
   ): void {
     this.warnings.warn(nowMs(), `closing connection: ${reason}`, fields);
-    this.events?.onTurnedAway(ip, listener.name, reason);
+    const sasl = listener.logins === null ? '' : 'SASL_';
+    const transport = this.handshakesByListener.has(listener.name) ? 'SSL' : 'PLAINTEXT';
+    const advice = isOtherProtocol ? securityProtocolText(`${sasl}${transport}`) : '';
+    this.events?.onTurnedAway(ip, listener.name, `${reason}${advice}`);
   }
 
   private releasePlaces(accepted: AcceptedSocket): void {
@@ -428,8 +433,9 @@ export class TcpServer {
       secure.on('error', ignoreError);
       this.connect(secure, listener, subject);
     };
-    handshakes.begin(socket, onDone, (reason) => {
-      this.noteTurnedAway(ip, listener, reason, { client, listener: listener.name });
+    handshakes.begin(socket, onDone, (reason, isOtherProtocol) => {
+      const fields = { client, listener: listener.name };
+      this.noteTurnedAway(ip, listener, reason, fields, isOtherProtocol);
     });
   }
 
@@ -464,9 +470,9 @@ export class TcpServer {
       unref: this.options.unref,
       events: this.events!,
       wake: this.wake,
-      onRefused: ({ remoteAddress = '', remotePort }, reason) => {
+      onRefused: ({ remoteAddress = '', remotePort }, reason, isOtherProtocol) => {
         const fields = { client: `${remoteAddress}:${remotePort}`, listener: listener.name };
-        this.noteTurnedAway(hostAddress(remoteAddress), listener, reason, fields);
+        this.noteTurnedAway(hostAddress(remoteAddress), listener, reason, fields, isOtherProtocol);
       },
       forget: (connectionId) => this.served.delete(connectionId),
     };

@@ -17,6 +17,12 @@ import type { ClientAuth } from '../../../protocol/config/tls-config.ts';
 const HANDSHAKE_TIMEOUT_MS = 10_000;
 /** Maximum number of concurrent handshakes. Each takes about 50 KB. */
 const HANDSHAKES_MAX = 1000;
+/** OpenSSL's errors for bytes that are no TLS record. */
+const NOT_TLS: ReadonlySet<string | undefined> = new Set([
+  'ERR_SSL_WRONG_VERSION_NUMBER',
+  'ERR_SSL_PACKET_LENGTH_TOO_LONG',
+  'ERR_SSL_HTTP_REQUEST',
+]);
 
 export type CompletedHandshake = {
   readonly socket: TLSSocket;
@@ -28,7 +34,7 @@ type Waiting = {
   readonly socket: Socket;
   readonly onDone: (handshaken: CompletedHandshake) => void;
   /** Called when the handshake fails, just before the socket closes. */
-  readonly onFailed: (reason: string) => void;
+  readonly onFailed: (reason: string, isOtherProtocol?: boolean) => void;
 };
 
 export class Handshakes {
@@ -57,7 +63,7 @@ export class Handshakes {
     // `keylog` is the only event that exposes the TLS socket before Node closes it.
     if (clientAuth === 'required') this.server.on('keylog', (_line, socket) => keepOpen(socket));
     this.server.on('secureConnection', (socket) => this.finish(socket));
-    this.server.on('tlsClientError', (error, socket) => this.fail(socket, reasonOf(error)));
+    this.server.on('tlsClientError', (error, socket) => this.fail(socket, error));
   }
 
   /** Uses new certificates for future handshakes. Existing connections are not affected. */
@@ -74,7 +80,7 @@ export class Handshakes {
   begin(
     socket: Socket,
     onDone: (handshaken: CompletedHandshake) => void,
-    onFailed: (reason: string) => void,
+    onFailed: Waiting['onFailed'],
   ): void {
     const key = keyOf(socket);
     this.waiting.set(key, { socket, onDone, onFailed });
@@ -137,8 +143,8 @@ export class Handshakes {
     return verdict.isTrusted ? null : (verdict.problem ?? code);
   }
 
-  private fail(socket: TLSSocket, reason: string): void {
-    this.take(socket)?.onFailed(`TLS handshake: ${reason}`);
+  private fail(socket: TLSSocket, error: NodeJS.ErrnoException): void {
+    this.take(socket)?.onFailed(`TLS handshake: ${reasonOf(error)}`, NOT_TLS.has(error.code));
     socket.destroy();
   }
 }

@@ -8,7 +8,12 @@ import type { NodeView } from '../../node/node-view.ts';
 /** `topics` is empty if the subscription is unknown. */
 export type Joiner = { readonly memberId: string; readonly topics: readonly string[] };
 
-type FirstRebalance = { readonly atMs: number; readonly memberIds: readonly string[] };
+/** `offsets` has what the group had committed before, as JSON. */
+type FirstRebalance = {
+  readonly atMs: number;
+  readonly memberIds: readonly string[];
+  readonly offsets: string;
+};
 
 export class GroupStarts {
   private readonly broker: NodeView & { readonly groups: GroupHost };
@@ -20,8 +25,10 @@ export class GroupStarts {
 
   /** `atMs` is when the first member has asked to join. */
   onFirstRebalance(group: string, atMs: number, memberIds: readonly string[]): void {
-    if (this.broker.config.boolean('odradek.rebalance.delay.removed'))
-      this.byGroup.put(group, { atMs, memberIds });
+    const { groups, config, nowMs, wallMs } = this.broker;
+    if (!config.boolean('odradek.rebalance.delay.removed')) return;
+    const offsets = JSON.stringify(groups.statusOf(group, nowMs, wallMs)?.offsets ?? []);
+    this.byGroup.put(group, { atMs, memberIds, offsets });
   }
 
   /** Returns how long after the first member this one joins, or null if Apache Kafka would not have waited for it. */
@@ -42,7 +49,7 @@ export class GroupStarts {
     if (!rivals?.length) return null;
     // No delay helps if there is one partition to share, or if the test has let the first member finish some records.
     const partitions = rivals.flatMap((it) => it.assignment.flatMap((it) => it.partitions));
-    if (partitions.length === 1 || status!.offsets.length > 0) return null;
+    if (partitions.length === 1 || JSON.stringify(status!.offsets) !== first.offsets) return null;
     return Math.round(nowMs - first.atMs);
   }
 }

@@ -104,7 +104,7 @@ export class Outcomes {
       return undefined;
     const listener = this.node.config.listeners.find(({ name }) => name === from.listenerName);
     if (listener === undefined || listener.securityProtocol.startsWith('SASL_')) return undefined;
-    return `listener ${listener.name} has no SASL${securityProtocolText([listener], listener.name)}`;
+    return `listener ${listener.name} has no SASL${securityProtocolText(listener.securityProtocol)}`;
   }
 
   private topicOf({ topic, topicId }: Pick<LocatedError, 'topic' | 'topicId'>): string | null {

@@ -327,3 +327,12 @@ it('names the missing topic, and not the refused abort of a transaction that has
   );
   expect(causes).toEqual([expect.stringMatching(/^client shop requested topic invoice, /)]);
 });
+
+it.each([
+  ['cannot reach postgres://shop:p@ss@db/x', 'cannot reach postgres://shop:***@db/x'],
+  ['jdbc:mysql://db/x?password=hush&ssl=true', 'jdbc:mysql://db/x?password=***&ssl=true'],
+  ['wrong password for http://db:80/a@b', 'wrong password for http://db:80/a@b'],
+  ['\0\0\x01\x2c', null],
+])('omits passwords and binary data from the error %j', (text, error) => {
+  expect(errorInHeaders([{ key: 'error', value: Buffer.from(text) }])).toBe(error);
+});
