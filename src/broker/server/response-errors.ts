@@ -90,8 +90,14 @@ function locationIn(node: Fields, above: ErrorLocation): ErrorLocation {
     topicId: textOf(node['topicId']) ?? above.topicId,
     partition:
       numberOf(node['index'] ?? node['partitionIndex'] ?? node['partition']) ?? above.partition,
-    message: textOf(node['errorMessage']) ?? above.message,
+    message: recordErrorIn(node) ?? textOf(node['errorMessage']) ?? above.message,
   };
+}
+
+/** The `errorMessage` of a Produce response quotes the records' errors only after a long preamble. */
+function recordErrorIn(node: Fields): string | null {
+  const errors = node['recordErrors'] as readonly Fields[] | undefined;
+  return textOf(errors?.[0]?.['batchIndexErrorMessage']);
 }
 
 function textOf(value: unknown): string | null {

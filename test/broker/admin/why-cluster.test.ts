@@ -38,7 +38,7 @@ it('reports hung consumers once from every node, and a dead node beside them', {
   await client.close();
   const hung = groups.map((it) =>
     expect.stringMatching(
-      `^member ${it}-1-\\S+ of ${it} has not fetched for .*, with 2 unread records: `,
+      `^member ${it}-1-\\S+ of ${it} has not fetched for .*, with a lag of 2 records from offset 0 of orders-0: `,
     ),
   );
   const admins = cluster.brokers.map((it) => it.adminUrl!);

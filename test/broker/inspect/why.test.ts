@@ -95,9 +95,53 @@ it('explains a partition that the application has paused', () => {
   expect(why(sim, 'billing')).toEqual({
     cause: 'notAskedFor',
     sentence:
-      'member reader-id of billing has not fetched orders-1 for 12 s, with 1 unread record: ' +
-      'the application has paused the partition, or is still processing earlier records from it',
+      'member reader-id of billing has not fetched orders-1 for 12 s, with a lag of 1 record: ' +
+      'the application has paused the partition, is still processing a record from it, or fails on one',
   });
+});
+
+it('names the offset at which a consumer has stopped, and does not call its records unread', () => {
+  const sim = start();
+  createSimTopic(sim, sim.connect(), 'orders');
+  new NamedClient(sim, 'writer').produce('orders', 0, ['a']);
+  new NamedClient(sim, 'reader').request('Fetch', FETCH_BY_NAME, fetchRequest('orders', 0, 0));
+  sim.runFor(12_000);
+  expect(why(sim, 'reader').sentence).toBe(
+    'client reader has not fetched for 12 s, with a lag of 1 record from offset 0 of orders-0: ' +
+      'the application is still processing a record, fails on one, or has paused its partitions',
+  );
+});
+
+it('does not call a member silent within the default heartbeat interval', () => {
+  const sim = start();
+  createSimTopic(sim, sim.connect(), 'orders');
+  findCoordinator(sim, 'billing');
+  const join = {
+    ...{ groupId: 'billing', sessionTimeoutMs: 6000, rebalanceTimeoutMs: 6000 },
+    ...{ memberId: '', protocolType: 'consumer' },
+    protocols: [{ name: 'range', metadata: subscription(['orders']) }],
+  };
+  new NamedClient(sim, 'c2').request('JoinGroup', 3, join);
+  sim.runFor(2900);
+  expect(why(sim, 'billing').sentence).toContain('it is alive');
+  sim.runFor(2100);
+  expect(why(sim, 'billing').sentence).toContain('has sent no heartbeat for 5 s');
+});
+
+it("gives the reason for a refused record without the preamble of Kafka's message", () => {
+  const sim = start({ properties: { 'log.cleanup.policy': 'compact' } });
+  createSimTopic(sim, sim.connect(), 'orders');
+  new NamedClient(sim, 'writer').produce('orders', 0, ['a']);
+  expect(why(sim, 'writer').sentence).toMatch(
+    /validation: Compacted topic cannot accept message without key in topic partition orders-0 \[/,
+  );
+});
+
+it('states once why a replication factor was refused', () => {
+  const sim = start();
+  const topics = [{ name: 'orders', numPartitions: 1, replicationFactor: 3 }];
+  new NamedClient(sim, 'admin').request('CreateTopics', 5, { topics, timeoutMs: 1000 });
+  expect(why(sim, 'admin').sentence).toMatch(/just now: Unable to replicate .*\w \[INVALID_REPL/);
 });
 
 it('explains a full disk', () => {

@@ -61,7 +61,7 @@ it("lists each stuck consumer once on a broker that is not its group's coordinat
     .poll(subjects, { timeout: 90_000 })
     .toEqual(['group billing', 'group ledger', 'group shipping']);
   await ui.page
-    .getByText(/^member billing-1-\S+ of billing has not fetched for .* with 2 unread records/)
+    .getByText(/^member billing-1-\S+ of billing has not fetched for .* with a lag of 2 records/)
     .waitFor();
   await ui.review('cluster-why');
   await ui.open('groups');

@@ -85,7 +85,7 @@ it('marks a stable group as stuck, and distinguishes committed lag from unread r
   await ui.page.getByRole('link', { name: 'packing' }).click();
   await ui.page.getByText('Stuck · classic group · committed lag 195').waitFor();
   await ui.page
-    .getByText(/has not fetched .* with \d+ unread records/)
+    .getByText(/has not fetched .* with a lag of \d+ records/)
     .first()
     .waitFor();
   await ui.show('group');

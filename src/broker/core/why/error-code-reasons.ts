@@ -40,6 +40,11 @@ function because(why: string, cause: Cause = 'refused'): ErrorExplainer {
   return (_view, { message }) => ({ cause, why: message === null ? why : `${why}: ${message}` });
 }
 
+/** For an error whose message says the same as `why`, in more detail. */
+function messageOr(why: string): ErrorExplainer {
+  return (_view, { message }) => ({ cause: 'refused', why: message?.replace(/\.$/, '') || why });
+}
+
 const REPLACED: ErrorExplainer = because(
   'the producer was fenced: another producer uses its transactional id, or its transaction timed out and was aborted',
   'fenced',
@@ -65,12 +70,12 @@ const EXPLAINER_BY_ERROR: ReadonlyMap<ErrorCode, ErrorExplainer> = new Map([
   [ErrorCode.UNKNOWN_TOPIC_ID, MISSING],
   [ErrorCode.KAFKA_STORAGE_ERROR, OFFLINE],
   [ErrorCode.INVALID_RECORD, because('its records failed validation')],
-  [ErrorCode.INVALID_TIMESTAMP, because('a record timestamp is invalid')],
+  [ErrorCode.INVALID_TIMESTAMP, messageOr('a record timestamp is invalid')],
   [ErrorCode.CORRUPT_MESSAGE, because('its records do not match their checksum')],
-  [ErrorCode.INVALID_TOPIC_EXCEPTION, because('the topic name is invalid')],
+  [ErrorCode.INVALID_TOPIC_EXCEPTION, messageOr('the topic name is invalid')],
   [
     ErrorCode.INVALID_REPLICATION_FACTOR,
-    because('the replication factor exceeds the number of brokers'),
+    messageOr('the replication factor exceeds the number of brokers'),
   ],
   [ErrorCode.INVALID_PRODUCER_EPOCH, FENCED],
   [ErrorCode.PRODUCER_FENCED, FENCED],

@@ -15,6 +15,8 @@ export type Member = MemberStatus & { readonly reader: FetchActivity };
 
 /** The minimum number of heartbeats that a healthy client sends per session timeout (see `heartbeat.interval.ms`). */
 const HEARTBEATS_PER_SESSION = 3;
+/** Clients send a heartbeat every 3 s by default, however short their session timeout is. */
+const SILENT_MS_MIN = 4000;
 /** A member without a connection counts as unresponsive only after this long, because it may be reconnecting. */
 const RECONNECT_MS = 1000;
 
@@ -28,7 +30,9 @@ export function isUnresponsive(member: Member): boolean {
   const { silentMs, sessionEndsInMs } = member;
   if (silentMs === null || sessionEndsInMs === null) return false;
   if (isDisconnected(member)) return silentMs >= RECONNECT_MS;
-  return silentMs * HEARTBEATS_PER_SESSION > silentMs + sessionEndsInMs;
+  return (
+    silentMs >= SILENT_MS_MIN && silentMs * HEARTBEATS_PER_SESSION > silentMs + sessionEndsInMs
+  );
 }
 
 /**

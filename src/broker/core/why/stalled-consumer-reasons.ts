@@ -41,21 +41,24 @@ export function busyReason(
   places: Iterable<TopicPartition>,
 ): Reason | null {
   const names: string[] = [];
-  let [unread, idleMs] = [0, Infinity];
+  let [unread, idleMs, offset] = [0, Infinity, 0];
   for (const place of places) {
     const fetch = fetchByPartition.get(fetchedPartitionKey(place));
     if (fetch?.offset == null || fetch.isWaiting || fetch.agoMs < STALL_THRESHOLD_MS) continue;
     const lag = lagOf(view, place, fetch.offset);
     if (lag === 0) continue;
     unread += lag;
+    offset = fetch.offset;
     idleMs = Math.min(idleMs, fetch.agoMs);
     names.push(formatPartition(place.topic, place.partition));
   }
   if (unread === 0) return null;
   const what = silentMs! >= STALL_THRESHOLD_MS ? '' : ` ${formatList(names)}`;
+  const start = names.length > 1 ? '' : ` from offset ${offset}${what ? '' : ` of ${names[0]}`}`;
+  // The lag includes the records of the last response, which the consumer has received.
   const sentence =
-    `${who} has not fetched${what} for ${durationText(idleMs)}, with ${formatCount(unread, 'unread record')}: ` +
-    'the application is still processing earlier records, or has paused its partitions';
+    `${who} has not fetched${what} for ${durationText(idleMs)}, with a lag of ${formatCount(unread, 'record')}${start}: ` +
+    'the application is still processing a record, fails on one, or has paused its partitions';
   return { cause: 'notAskedFor', sentence };
 }
 
@@ -79,14 +82,17 @@ export function pausedReason(
   const unread = lagOf(view, place, Math.max(offset ?? 0, leftOut?.offset ?? 0));
   if (unread === 0) return null;
   // Without a known position the lag is omitted, because a new consumer may start at the end of the log.
-  const noun = leftOut === undefined ? 'uncommitted record' : 'unread record';
-  const left = isKnown ? `, with ${formatCount(unread, noun)}` : '';
+  const lag =
+    leftOut === undefined
+      ? formatCount(unread, 'uncommitted record')
+      : `a lag of ${formatCount(unread, 'record')}`;
+  const left = isKnown ? `, with ${lag}` : '';
   const name = formatPartition(place.topic, place.partition);
   // The member may have fetched the partition on a connection that has closed since.
   const sentence =
     leftOut === undefined
       ? `${who} is not fetching ${name}${left}: the application has paused the partition, or has stopped reading`
       : `${who} has not fetched ${name} for ${durationText(leftOut.agoMs)}${left}: ` +
-        'the application has paused the partition, or is still processing earlier records from it';
+        'the application has paused the partition, is still processing a record from it, or fails on one';
   return { cause: 'notAskedFor', sentence };
 }

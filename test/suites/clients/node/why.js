@@ -212,7 +212,7 @@ async function pausedPartition() {
   await expectWhy(
     'paused-group',
     'notAskedFor',
-    /^member paused-reader-\S+ of paused-group has not fetched paused-1 for [\d.]+ s, with 1 unread record: the application has paused the partition, or is still processing/,
+    /^member paused-reader-\S+ of paused-group has not fetched paused-1 for [\d.]+ s, with a lag of 1 record: the application has paused the partition, is still processing/,
   );
   consumer.resume([{ topic: 'paused', partitions: [1] }]);
   await expectWhy('paused-group', null, /^paused-group has \d+ members? and is caught up/);
@@ -393,7 +393,7 @@ async function busyProgram() {
   await expectWhy(
     'busy-group',
     'notAskedFor',
-    /^member busy-reader-\S+ of busy-group has not fetched for [\d.]+ s, with 1 unread record: the application is still processing/,
+    /^member busy-reader-\S+ of busy-group has not fetched for [\d.]+ s, with a lag of 1 record from offset 0 of busy-\d: the application is still processing/,
   );
   finish();
   await expectWhy('busy-group', null, /^busy-group has \d+ members? and is caught up/);
