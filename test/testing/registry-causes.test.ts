@@ -79,7 +79,11 @@ describe('a test broker', () => {
     ['GET /subjects/orders-value/versions/7', undefined, /requested version 7 of subject orders-v/],
     ['GET /schemas/ids/99?subject=orders-value', undefined, /requested schema id 99, which/],
     ['GET /contexts/.eu/subjects/a/versions/1', undefined, /requested subject :\.eu:a, which/],
-    ['POST /api/subjects/orders-value/versions', V1, /HTTP 404: .*POST \/api\/subjects/],
+    [
+      'POST /api/subjects/orders-value/versions',
+      V1,
+      /with HTTP 404 Not Found: POST \/api\/subjects/,
+    ],
   ])('names the refusal of %s in a wait and in the report', async (line, schema, expected) => {
     expect(await call(kafka, line, schema)).toBeGreaterThan(400);
     const lines = [expect.stringMatching(expected)];

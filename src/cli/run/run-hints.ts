@@ -94,6 +94,7 @@ function merge(earlier: HintFindings, later: HintFindings): HintFindings {
     misspellings: both(earlier.misspellings, later.misspellings),
     deadLetters: both(earlier.deadLetters, later.deadLetters),
     aborts: both(earlier.aborts, later.aborts),
+    timeouts: both(earlier.timeouts, later.timeouts),
     uncommitted: both(earlier.uncommitted, later.uncommitted),
   };
 }

@@ -24,6 +24,8 @@ export type ClientLibrary =
 
 /** A behavior that is not the application's fault, and that the broker, a fault or a verdict must allow for. */
 type Trait =
+  /** When `max.poll.interval.ms` has passed, its consumer leaves the group without giving a reason. */
+  | 'leavesWithoutReason'
   /**
    * Its group consumer cannot close while a Fetch is pending, and only fetches again after an empty response. Read a
    * library's source before you add this: some take that response for the end of the data, or count the responses.
@@ -114,7 +116,7 @@ const CLIENTS: Readonly<Record<ClientLibrary, Row>> = {
   librdkafka: {
     pattern: /rdkafka|^confluent-kafka/,
     defaultIds: [[/^rdkafka$/, 'confluent-kafka or another librdkafka binding']],
-    traits: ['discardsOpenBatch'],
+    traits: ['discardsOpenBatch', 'leavesWithoutReason'],
     terms: {
       partitioner: "such as partitioner=murmur2_random, which matches Java's",
       revocation: 'in the rebalance callback',
@@ -145,12 +147,12 @@ const CLIENTS: Readonly<Record<ClientLibrary, Row>> = {
   },
   python: {
     pattern: /^kafka-python/,
-    traits: ['keepsPositions', 'joinsWithoutMetadata'],
+    traits: ['keepsPositions', 'joinsWithoutMetadata', 'leavesWithoutReason'],
     terms: PYTHON,
   },
   aiokafka: {
     pattern: /^aiokafka/,
-    traits: ['failsCommitsLocally'],
+    traits: ['failsCommitsLocally', 'leavesWithoutReason'],
     terms: {
       ...PYTHON,
       retries: 'Await the result of every send.',

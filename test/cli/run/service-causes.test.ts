@@ -9,11 +9,16 @@ import { buildProgram, killAll, Odradek } from '../program-process.ts';
 
 const PROGRAMS = fileURLToPath(new URL('service-programs.cjs', import.meta.url));
 const { programs } = createRequire(import.meta.url)(PROGRAMS);
+const { kafkaAt, send, subscribed } = createRequire(import.meta.url)('./hint-programs.cjs');
+const TIMEOUT_CHECK = 'transaction.abort.timed.out.transaction.cleanup.interval.ms';
+const config = { [TIMEOUT_CHECK]: '50' };
+const TIMED_OUT =
+  /^the transaction of billing-tx in invoices was not committed within its timeout of 1 s, so the broker aborted it$/;
 const topics = { orders: {}, invoices: {} };
 const DEAD_LETTER =
   /^client shop wrote 1 record to orders.DLT, with the error: no price for sku 7$/;
 const ABORTED =
-  /^client shop .*MESSAGE_TOO_LARGE.*; the transaction of billing-tx was then aborted$/;
+  /^client shop .*MESSAGE_TOO_LARGE[^;]*; the transaction of billing-tx was then aborted$/;
 const cwd = temporaryDirectory();
 
 beforeAll(buildProgram);
@@ -29,7 +34,8 @@ function failWait(kafka: Pick<TestBroker, 'records'>, topic = 'invoices'): Promi
 
 async function causesOfRun(name: string): Promise<string[]> {
   const command = [process.execPath, '--no-warnings', PROGRAMS, name];
-  const words = ['run', '--topic', 'orders', '--topic', 'invoices', '--', ...command];
+  const options = ['--topic', 'orders', '--topic', 'invoices', '--override', `${TIMEOUT_CHECK}=50`];
+  const words = ['run', ...options, '--', ...command];
   const program = new Odradek(words, { cwd, stdio: 'pipe' });
   expect(await once(program.child, 'close')).toEqual([1, null]);
   expect(program.output).not.toContain('node:internal');
@@ -48,6 +54,16 @@ describe.each<[string, RegExp | null]>([
   ['refusedThenAborted', ABORTED],
   ['aborted', /^client shop aborted the transaction of billing-tx, .* in invoices$/],
   ['forgottenCommit', /^billing-tx has a transaction in invoices-0, open for /],
+  ['timedOut', TIMED_OUT],
+  ['timedOutThenFenced', /^(?!.*another producer).*billing-tx .*within its timeout of 1 s/],
+  [
+    'sharedId',
+    /: the producer was fenced, because another producer \(client shop\) started with its transactional id billing-tx$/,
+  ],
+  [
+    'retriedThenDeadLetter',
+    /^client shop wrote 2 records to orders.retry and 1 record to orders.dlq, with the error: no price$/,
+  ],
   ['saslWithoutSasl', /has no SASL; its clients need security.protocol=PLAINTEXT$/],
   ['http', /HTTP.*; its clients need security.protocol=PLAINTEXT/],
   ['committed', null],
@@ -59,7 +75,7 @@ describe.each<[string, RegExp | null]>([
   const expected = cause === null ? [] : [expect.stringMatching(cause)];
 
   it(`has ${expected.length} causes in a report and in a wait, and none twice`, async () => {
-    await using kafka = await startTestBroker({ topics });
+    await using kafka = await startTestBroker({ topics, config });
     await programs[name](kafka.bootstrapServers);
     expect(causesIn(kafka.report())).toEqual(expected);
     expect(causesIn(await failWait(kafka))).toEqual(expected);
@@ -74,9 +90,10 @@ describe.each<[string, RegExp | null]>([
 it.each([
   ['expectedDeadLetter', DEAD_LETTER],
   ['abortedOnPurpose', /aborted the transaction of test-tx/],
+  ['abandonedOnPurpose', TIMED_OUT],
   ['prefixedTopic', /wrote to dev.invoices, which no consumer reads, and not to invoices$/],
 ])('only a wait for the missing output names %s', async (name, cause) => {
-  await using kafka = await startTestBroker({ topics });
+  await using kafka = await startTestBroker({ topics, config });
   await programs[name](kafka.bootstrapServers);
   expect(causesIn(kafka.report())).toEqual([]);
   expect(causesIn(await failWait(kafka))).toEqual([expect.stringMatching(cause)]);
@@ -118,4 +135,24 @@ it.each([
   await using kafka = await startTestCluster({ topics });
   await programs[name](kafka.bootstrapServers);
   expect(causesIn(await failWait(kafka))).toEqual([expect.stringMatching(cause)]);
+});
+
+it('says that a group has committed its input, until an application writes to another topic', async () => {
+  await using kafka = await startTestBroker({ topics });
+  const client = kafkaAt(kafka.bootstrapServers);
+  await send(client, 'orders');
+  const consumer = await subscribed(client);
+  try {
+    await consumer.run({ eachMessage: async () => {} });
+    await kafka.group('billing').caughtUp({ timeoutMs: 60_000 });
+    expect(causesIn(await failWait(kafka))).toEqual([
+      'group billing received and committed offset 1 of orders-0, but no application has written to another topic',
+    ]);
+    expect(causesIn(kafka.report())).toEqual([]);
+    expect(causesIn(await failWait(kafka, 'orders'))).toEqual([]);
+    await send(client, 'audit');
+    expect(causesIn(await failWait(kafka))).toEqual([]);
+  } finally {
+    await consumer.disconnect();
+  }
 });

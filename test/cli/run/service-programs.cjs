@@ -45,6 +45,16 @@ async function transact(producer, record, end) {
   if (end !== null) await transaction[end]();
 }
 
+/** Resolves when the broker has written the marker that follows the first invoice. */
+async function untilAborted(kafka) {
+  const admin = kafka.admin();
+  await admin.connect();
+  while ((await admin.fetchTopicOffsets('invoices'))[0].high < 2) await sleep(20);
+  await admin.disconnect();
+}
+
+const SHORT_TIMEOUT = { transactionalId: 'billing-tx', transactionTimeout: 1000 };
+
 const programs = {
   deadLetter: plain((producer) =>
     producer.send({
@@ -70,6 +80,39 @@ const programs = {
     await transact(producer, INVOICE, null);
     await sleep(OPEN_MS);
   }),
+  timedOut: serving(async (producer, kafka) => {
+    await transact(producer, INVOICE, null);
+    await untilAborted(kafka);
+  }, SHORT_TIMEOUT),
+  timedOutThenFenced: serving(async (producer, kafka) => {
+    const transaction = await producer.transaction();
+    await transaction.send(INVOICE);
+    await untilAborted(kafka);
+    await transaction.sendOffsets(OFFSETS).catch(() => {});
+  }, SHORT_TIMEOUT),
+  async sharedId(servers) {
+    const newProducer = () => kafkaAt(servers).producer({ transactionalId: 'billing-tx' });
+    const producers = [newProducer(), newProducer()];
+    const transactions = [];
+    for (const producer of producers) {
+      await producer.connect();
+      transactions.push(await producer.transaction());
+    }
+    await transactions[0].send(INVOICE).catch(() => {});
+    for (const producer of producers) await producer.disconnect();
+  },
+  retriedThenDeadLetter: plain(async (producer) => {
+    for (const topic of ['orders.retry', 'orders.retry', 'orders.dlq'])
+      await producer.send(letter(topic, { error: 'no price' }));
+  }),
+  async abandonedOnPurpose(servers) {
+    const kafka = kafkaAt(servers);
+    const producer = kafka.producer(SHORT_TIMEOUT);
+    await producer.connect();
+    await (await producer.transaction()).send(INVOICE);
+    await producer.disconnect();
+    await untilAborted(kafka);
+  },
   async saslWithoutSasl(servers) {
     const sasl = { mechanism: 'plain', username: 'shop', password: 'secret' };
     await send(kafkaAt(servers, { sasl, retry: { retries: 0 } })).catch(() => {});

@@ -27,6 +27,7 @@ import {
 import type {
   ListTransactionsCommand,
   NeedsProducerId,
+  TimedOut,
   TransactionCommand,
   TransactionRequest,
   TransactionSend,
@@ -99,6 +100,10 @@ type TimedAction =
       readonly partition: number;
     };
 
+type WatchedNode = NodeView & {
+  readonly clientWatch?: { onTransactionTimeout(timedOut: TimedOut): void } | null;
+};
+
 export class TransactionHost implements Coordinator {
   readonly topic: InternalTopic;
   readonly producerIds: ProducerIdBlocks;
@@ -107,7 +112,7 @@ export class TransactionHost implements Coordinator {
   readonly resolver: TransactionResolver;
   readonly parkedWrites: ParkedWrites;
   private readonly markers: MarkerSender;
-  private readonly node: NodeView;
+  private readonly node: WatchedNode;
   private readonly partitions: PartitionTable;
   private readonly tickets: TicketOpener<TransactionHostFollowUp>;
   private readonly responses: ResponseQueue;
@@ -120,7 +125,7 @@ export class TransactionHost implements Coordinator {
   private wasLoading = false;
 
   constructor(
-    node: NodeView,
+    node: WatchedNode,
     partitions: PartitionTable,
     groups: GroupHost,
     peers: PeerSender<TransactionTag>,
@@ -422,6 +427,10 @@ export class TransactionHost implements Coordinator {
     for (let send = this.sends.shift(); send !== undefined; send = this.sends.shift()) {
       if (send.kind === 'writeMarkers') {
         this.markers.start(send);
+        continue;
+      }
+      if (send.kind === 'timedOut') {
+        this.node.clientWatch?.onTransactionTimeout(send);
         continue;
       }
       const { command } = send;

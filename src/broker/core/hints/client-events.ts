@@ -72,6 +72,35 @@ export type TransactionEndEvent = Sender & {
   readonly wallMs: number;
 };
 
+/** The coordinator has aborted a transaction at its timeout, which fences the producer. */
+export type TransactionTimeoutEvent = Pick<
+  TransactionEndEvent,
+  'transactionalId' | 'topics' | 'startedAtMs'
+> & {
+  readonly kind: 'transactionTimeout';
+  readonly timeoutMs: number;
+  /** Whether the producer had added a group's offsets. */
+  readonly hasOffsets: boolean;
+};
+
+/** A new producer has started with a transactional id that was in use, which fences the earlier producers. */
+export type ProducerReplacedEvent = Sender & {
+  readonly kind: 'producerReplaced';
+  readonly transactionalId: string;
+};
+
+/** A member has left its group because the application had not polled for `intervalMs`. */
+export type PollOverrunEvent = Sender & {
+  readonly kind: 'pollOverrun';
+  readonly group: string;
+  readonly intervalMs: number;
+  /** False if the member has given no reason, and its commit was refused afterwards. */
+  readonly isStated: boolean;
+  /** The group's committed offsets at that time. */
+  readonly offsets: readonly PartitionOffset[];
+  readonly wallMs: number;
+};
+
 export type AutoCreatedEvent = Sender & {
   /** A Metadata response had topics that its request has created, as with `odradek.auto.create.immediate`. */
   readonly kind: 'autoCreated';
@@ -174,6 +203,9 @@ export type ClientEvent =
   | WriterClosedEvent
   | DeadLetterEvent
   | TransactionEndEvent
+  | TransactionTimeoutEvent
+  | ProducerReplacedEvent
+  | PollOverrunEvent
   /** A test helper has read what an application has written. */
   | { readonly kind: 'inspected'; readonly topic: string }
   | ConsumerEvent

@@ -2,7 +2,7 @@
 import { RecentItems } from '../../../base/collections/recent-items.ts';
 import { excerpt } from '../../../base/text/excerpt.ts';
 import type { RecordHeader } from '../../../protocol/records/record-cursor.ts';
-import type { DeadLetterEvent, ErrorEvent } from './client-events.ts';
+import { type DeadLetterEvent, type ErrorEvent, keyOf } from './client-events.ts';
 import type { ReceivedRecords } from './received-records.ts';
 
 const TOPICS_MAX = 200;
@@ -50,6 +50,16 @@ export function errorInHeaders(headers: readonly RecordHeader[]): string | null 
   // A header can hold a number in binary form.
   if (!text || text.includes('\0')) return null;
   return excerpt(text.split(/\r?\n/)[0]!.replace(PASSWORD, '$1$2***'), ERROR_CHARS_MAX);
+}
+
+/** Groups the letters that a client has written with the same error, as to a retry topic and then to a dead-letter topic. */
+export function groupByError(letters: readonly DeadLetter[]): DeadLetter[][] {
+  const groups = new Map<string, DeadLetter[]>();
+  for (const it of letters) {
+    const key = keyOf(it.clientId, it.error ?? '', it.error === null ? it.topic : '');
+    groups.set(key, [...(groups.get(key) ?? []).filter(({ topic }) => topic !== it.topic), it]);
+  }
+  return [...groups.values()];
 }
 
 export class DeadLetters {

@@ -6,6 +6,7 @@ import { termsOf } from '../../../protocol/libraries/known-clients.ts';
 import { didYouMean, type Finding, missingTopicFinding } from '../why/finding.ts';
 import {
   clientText,
+  durationText,
   formatCount,
   formatList,
   formatName,
@@ -13,13 +14,20 @@ import {
   numberText,
 } from '../why/formatting.ts';
 import type { Abort } from './aborted-transactions.ts';
-import { type ErrorEvent, KAFKA_INITIAL_DELAY_MS, type LateMemberEvent } from './client-events.ts';
+import {
+  type ErrorEvent,
+  KAFKA_INITIAL_DELAY_MS,
+  type LateMemberEvent,
+  type PollOverrunEvent,
+  type TransactionTimeoutEvent,
+} from './client-events.ts';
 import type { DeadLetter } from './dead-letters.ts';
+import { isFenced } from './fenced-producers.ts';
 import { isDenial } from './last-errors.ts';
 import type { Misspelling } from './misspelled-topics.ts';
 import type { Skip } from './skipped-records.ts';
 import type { StrayWrite } from './stray-writes.ts';
-import type { UncommittedRecord } from './uncommitted-records.ts';
+import type { CommittedRecord, UncommittedRecord } from './uncommitted-records.ts';
 
 const OUT_OF_RANGE =
   'the offset lies outside the log, because its record was deleted or has not been written. ' +
@@ -27,24 +35,39 @@ const OUT_OF_RANGE =
 
 /** `isLast` is false if the client has had other responses since. */
 export function errorFinding(error: ErrorEvent, isLast: boolean): Finding {
-  const { clientId, errorCode, topic, group } = error;
+  const { clientId, errorCode, topic, group, transactionalId } = error;
   const who = clientText(clientId);
   return {
     cause: 'lastError',
     sentence: `${isLast ? `the last response to ${who} was` : `${who} received`} ${responseText(error)}`,
     ...(topic && { topic }),
     ...(group && { group }),
+    // A fenced producer and its transaction are one problem.
+    ...(isFenced(error) && transactionalId && { transactionalId }),
     response: { clientId, error: errorName(errorCode) },
   };
 }
 
-export function deadLetterFinding(letter: DeadLetter): Finding {
-  const { clientId, topic, count, isPartial, error, refusal } = letter;
-  const records = `${isPartial ? 'at least ' : ''}${formatCount(count, 'record')}`;
-  const fact = `${clientText(clientId)} wrote ${records} to ${formatName(topic)}`;
+/** The letters have one writer and one error. With `isErrorTold`, the line before has that error. */
+export function deadLetterFinding(letters: readonly DeadLetter[], isErrorTold: boolean): Finding {
+  const { clientId, topic, error, refusal } = letters.at(-1)!;
+  const writes = letters.map(
+    (it) =>
+      `${it.isPartial ? 'at least ' : ''}${formatCount(it.count, 'record')} to ${formatName(it.topic)}`,
+  );
+  const fact = `${clientText(clientId)} ${isErrorTold ? 'then ' : ''}wrote ${formatList(writes)}`;
   const after = refusal === null ? '' : ` after ${responseText(refusal)}`;
-  const sentence = error === null ? `${fact}${after}` : `${fact}, with the error: ${error}`;
+  const sentence =
+    error === null || isErrorTold ? `${fact}${after}` : `${fact}, with the error: ${error}`;
   return { cause: 'deadLetter', sentence, topic };
+}
+
+export function missingOutputFinding({ group, record }: CommittedRecord): Finding {
+  const { topic, partition, offset } = record;
+  const sentence =
+    `group ${formatName(group)} received and committed offset ${offset} of ${formatPartition(topic, partition)}, ` +
+    'but no application has written to another topic';
+  return { cause: 'missingOutput', sentence, topic, group };
 }
 
 export function strayWriteFinding(write: StrayWrite): Finding {
@@ -61,6 +84,28 @@ export function abortFinding({ clientId, transactionalId, topics }: Abort): Find
     `${clientText(clientId)} aborted the transaction of ${formatName(transactionalId)}, ` +
     `so consumers with read_committed skip its records in ${formatList(topics.map(formatName))}`;
   return { cause: 'abortedTransaction', sentence, transactionalId };
+}
+
+/** `fenced` is the error that the producer has received since. */
+export function timeoutFinding(
+  { transactionalId, topics, timeoutMs }: TransactionTimeoutEvent,
+  fenced: ErrorEvent | undefined,
+): Finding {
+  const where = topics.length === 0 ? '' : ` in ${formatList(topics.map(formatName))}`;
+  const end = fenced
+    ? ` and fenced ${clientText(fenced.clientId)} [${errorName(fenced.errorCode)}]`
+    : '';
+  const sentence =
+    `the transaction of ${formatName(transactionalId)}${where} was not committed within its timeout of ` +
+    `${durationText(timeoutMs)}, so the broker aborted it${end}`;
+  return { cause: 'abortedTransaction', sentence, transactionalId };
+}
+
+export function overrunText({ clientId, group, intervalMs, isStated }: PollOverrunEvent): string {
+  return (
+    `${clientText(clientId)} left group ${formatName(group)}${isStated ? '' : ', probably'} ` +
+    `because it exceeded max.poll.interval.ms (${durationText(intervalMs)})`
+  );
 }
 
 function responseText(error: ErrorEvent): string {
@@ -121,10 +166,18 @@ export function misspellingFinding(misspelling: Misspelling, isPast: boolean): F
   return { cause: 'misspelledTopic', sentence, topic, ...(group && { group }) };
 }
 
-export function uncommittedFinding({ group, record, leftAtMs }: UncommittedRecord): Finding {
+export function uncommittedFinding({
+  group,
+  record,
+  leftAtMs,
+  overrun,
+}: UncommittedRecord): Finding {
   const { topic, partition, offset } = record;
+  const place = `offset ${offset} of ${formatPartition(topic, partition)}`;
+  const end = leftAtMs !== null ? 'left without a commit' : 'has not committed it';
   const sentence =
-    `group ${formatName(group)} received offset ${offset} of ${formatPartition(topic, partition)}, ` +
-    (leftAtMs !== null ? 'and left without a commit' : 'and has not committed it');
+    overrun === null
+      ? `group ${formatName(group)} received ${place}, and ${end}`
+      : `${overrunText(overrun)}, and has not committed ${place}`;
   return { cause: 'leftUncommitted', sentence, topic, group, record };
 }

@@ -7,18 +7,25 @@ import type {
   ConsumerEvent,
   LateMemberEvent,
   ReceivedEvent,
+  TransactionTimeoutEvent,
 } from './client-events.ts';
 import { type DeadLetter, DeadLetters } from './dead-letters.ts';
+import { FencedProducers } from './fenced-producers.ts';
 import { GroupReaders } from './group-readers.ts';
 import { ImpliedLookups } from './implied-lookups.ts';
 import { LastErrors, type ListedError } from './last-errors.ts';
 import { LateMembers } from './late-members.ts';
+import { MissingOutput } from './missing-output.ts';
 import { MisspelledTopics, type Misspelling } from './misspelled-topics.ts';
 import { ReceivedRecords } from './received-records.ts';
 import { type ListedRefusal, RegistryRefusals } from './registry-refusals.ts';
 import { type Skip, SkippedRecords } from './skipped-records.ts';
 import { type StrayWrite, StrayWrites } from './stray-writes.ts';
-import { type UncommittedRecord, UncommittedRecords } from './uncommitted-records.ts';
+import {
+  type CommittedRecord,
+  type UncommittedRecord,
+  UncommittedRecords,
+} from './uncommitted-records.ts';
 
 /** A service writes a dead letter within this time of the error that has caused it. */
 const HANDLING_MS = 2000;
@@ -37,6 +44,9 @@ export type HintFindings = {
   readonly deadLetters: readonly DeadLetter[];
   readonly strayWrites: readonly StrayWrite[];
   readonly aborts: readonly Abort[];
+  readonly timeouts: readonly TransactionTimeoutEvent[];
+  /** Set only for a failed wait. */
+  readonly withoutOutput: CommittedRecord | null;
   readonly deletedTopics: ReadonlySet<string>;
   likelyTopicOf(missingTopic: string): string | null;
 };
@@ -53,20 +63,31 @@ export class Hints {
   private readonly deadLetters: DeadLetters = new DeadLetters(this.received);
   private readonly strays: StrayWrites = new StrayWrites();
   private readonly aborts: AbortedTransactions = new AbortedTransactions(this.errors);
+  private readonly fenced: FencedProducers = new FencedProducers();
+  private readonly output: MissingOutput = new MissingOutput();
   private readonly lookups: ImpliedLookups = new ImpliedLookups();
 
   add(event: ClientEvent): void {
     const { errors, received, skips, typos, uncommitted, deadLetters, strays, aborts } = this;
     switch (event.kind) {
-      case 'error':
-        for (const it of [errors, typos, aborts]) it.onError(event);
+      case 'error': {
+        const error = this.fenced.explained(event);
+        for (const it of [errors, typos, aborts]) it.onError(error);
         if (event.mayCreateTopics && event.topic !== null) strays.onAutoCreated([event.topic]);
         return;
+      }
       case 'success':
         for (const it of [errors, aborts]) it.onSuccess(event);
         return;
       case 'transactionEnd':
-        aborts.onEnd(event);
+        for (const it of [aborts, this.fenced]) it.onEnd(event);
+        return;
+      case 'transactionTimeout':
+      case 'producerReplaced':
+        this.fenced.onFenced(event);
+        return;
+      case 'pollOverrun':
+        uncommitted.onPollOverrun(event);
         return;
       case 'deadLetter': {
         const refusal = errors.findRefusal(event.clientId, event.topic, event.wallMs - HANDLING_MS);
@@ -96,7 +117,7 @@ export class Hints {
         strays.onAutoCreated(event.topics);
         return;
       case 'written':
-        for (const it of [received, skips, uncommitted, strays]) it.onWritten(event);
+        for (const it of [received, skips, uncommitted, strays, this.output]) it.onWritten(event);
         errors.onUsed(event);
         typos.onIntended(event.offsets.map(({ topic }) => topic));
         return;
@@ -122,6 +143,11 @@ export class Hints {
       deadLetters: this.deadLetters.list(),
       strayWrites: this.strays.list(topics, awaited),
       aborts: this.aborts.list(),
+      timeouts: this.fenced.listTimeouts(),
+      withoutOutput:
+        awaited === undefined
+          ? null
+          : this.output.find(this.uncommitted.listCommitted(facts), topics, awaited),
       deletedTopics: this.errors.listDeletedTopics(),
       likelyTopicOf,
     };
@@ -130,6 +156,7 @@ export class Hints {
   /** Forgets the causes of earlier failures. */
   clearFindings(): void {
     this.registry.clear();
+    this.fenced.clear();
     const { errors, skips, typos, uncommitted, lateMembers, deadLetters, aborts } = this;
     for (const it of [errors, skips, typos, uncommitted, lateMembers, deadLetters, aborts])
       it.clear();

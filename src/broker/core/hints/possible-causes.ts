@@ -4,7 +4,7 @@
  */
 import { ApiKey } from '../../../protocol/api-keys.ts';
 import { ErrorCode, errorName } from '../../../protocol/error-codes.ts';
-import type { Cause, Explanation, Reason } from '../why/explanation.ts';
+import { type Cause, type Explanation, eventSentence, type Reason } from '../why/explanation.ts';
 import {
   type Advice,
   type Finding,
@@ -17,27 +17,32 @@ import { clientText, formatName, numberText } from '../why/formatting.ts';
 import type { ClusterFacts } from '../why/node-facts.ts';
 import { explainAll } from '../why/subjects.ts';
 import { openTransactionReason } from '../why/why-transaction.ts';
-import type { Abort } from './aborted-transactions.ts';
 import { type ErrorEvent, keyOf } from './client-events.ts';
+import { groupByError } from './dead-letters.ts';
+import { isFenced } from './fenced-producers.ts';
 import {
   abortFinding,
   deadLetterFinding,
   errorFinding,
   lateMemberFinding,
+  missingOutputFinding,
   misspellingFinding,
+  overrunText,
   skipFinding,
   strayWriteFinding,
+  timeoutFinding,
   uncommittedFinding,
 } from './hint-findings.ts';
 import type { HintFindings, LastResponse } from './hints.ts';
 import { isFollowUp } from './last-errors.ts';
 import { missingTopicOf } from './misspelled-topics.ts';
-import { registryFinding, registryProblemOf } from './registry-refusals.ts';
+import { quotedPart, registryFinding, registryProblemOf } from './registry-refusals.ts';
 import type { Skip } from './skipped-records.ts';
 import {
   hasOffsets,
   isInputOf,
   isSuspect,
+  isSuspectTimeout,
   openTransactions,
   topicsOf,
 } from './transaction-causes.ts';
@@ -120,7 +125,8 @@ export type PossibleCause = Finding & {
 
 /** `holdsUp` returns whether the transaction is the reason why a record has not been committed. */
 type TransactionCause = PossibleCause & {
-  readonly abort?: Abort;
+  /** Returns whether the cause has told this error, or what has led to it. */
+  covers?(error: ErrorEvent): boolean;
   holdsUp(record: UncommittedRecord): boolean;
 };
 
@@ -153,33 +159,41 @@ export function possibleCauses(evidence: Evidence): PossibleCause[] {
   const isOwn = ({ topic = '', group = '' }: Finding): boolean =>
     topic.includes(name) || group.includes(name);
   const transactions = transactionCauses({ ...evidence, facts }, reasons, isMissing).filter(isOwn);
-  const aborts = transactions.flatMap(({ abort }) => abort ?? []);
-  const isExplained = (error: ErrorEvent): boolean =>
-    isFollowUp(error) &&
-    aborts.some((it) => it.error && it.transactionalId === error.transactionalId);
+  // A test that reads a dead letter expects it, but a service also reads its own retry topics.
+  const letters = hints.deadLetters
+    .filter(({ topic, isRead }) => topic !== awaited && (isWait || !isRead) && topic.includes(name))
+    .filter(({ topic }) => !hints.strayWrites.some((it) => it.topic === topic));
+  const refusals = hints.registryRefusals.filter((it) => isOwn(registryFinding(it)));
   const found = [
     ...hints.strayWrites.map((it) =>
       causeOf(strayWriteFinding(it), Rank.STUCK, keyOf('noTopic', it.likelyTopic)),
     ),
-    // A test that reads a dead letter expects it, but a service also reads its own retry topics.
-    ...hints.deadLetters
-      .filter(({ topic, isRead }) => topic !== awaited && (isWait || !isRead))
-      .filter(({ topic }) => !hints.strayWrites.some((it) => it.topic === topic))
-      .map((it) => causeOf(deadLetterFinding(it), it.isRead ? Rank.RETRIED : Rank.DEAD_LETTER)),
+    ...groupByError(letters).map((same) => {
+      const isTold = refusals.some((it) => quotedPart(it, same[0]!.error) === 'subject');
+      const rank = same.every(({ isRead }) => isRead) ? Rank.RETRIED : Rank.DEAD_LETTER;
+      return causeOf(deadLetterFinding(same, isTold), rank);
+    }),
     ...reasons.flatMap((it) => causeOfReason(it, hints, isMissing) ?? []),
     ...hints.lateMembers.map((it) => causeOf(lateMemberFinding(it), Rank.TIMING)),
     ...hints.errors
-      .filter((it) => !isExplained(it))
+      .filter((it) => !transactions.some(({ covers }) => covers?.(it)))
       .map((it) => causeOfError(it, rankOfError(it, hints), reasons, isMissing)),
     ...transactions,
-    ...hints.registryRefusals.map((it) =>
-      causeOf(registryFinding(it), Rank.ERROR, registryProblemOf(it)),
-    ),
+    ...refusals.map((it) => {
+      // A cause comes before the dead letter that it has led to.
+      const isQuoted = letters.some(({ error }) => quotedPart(it, error) !== null);
+      return causeOf(
+        registryFinding(it),
+        isQuoted ? Rank.STUCK : Rank.ERROR,
+        registryProblemOf(it),
+      );
+    }),
     ...hints.skips.map((it) => causeOf(skipFinding(withOwnGroups(it, name)), rankOfSkip(it))),
     ...hints.uncommitted.flatMap((it) => {
       // The offset of a transaction's input is committed with it.
       if (transactions.some(({ holdsUp }) => holdsUp(it))) return [];
       const finding = uncommittedFinding(it);
+      if (isWait && it.overrun !== null) return causeOf(finding, Rank.UNREAD);
       if (it.hasCommitted && it.leftAtMs !== null && !it.isTeardown)
         return causeOf(finding, Rank.UNCOMMITTED);
       if (!isWait) return [];
@@ -191,6 +205,9 @@ export function possibleCauses(evidence: Evidence): PossibleCause[] {
       causeOf(misspellingFinding(it, !isMissing(it.topic)), Rank.STUCK, keyOf('noTopic', it.topic)),
     ),
   ].filter(isOwn);
+  // Any other cause explains a missing output better.
+  if (found.length === 0 && hints.withoutOutput !== null)
+    return [causeOf(missingOutputFinding(hints.withoutOutput), Rank.HARMLESS)].filter(isOwn);
   // A typo leaves records unread and its test's observer without any. Errors prove less, because tests provoke them.
   const hasTypo = found.some(({ cause }) => cause === 'misspelledTopic');
   const sorted = found
@@ -286,14 +303,28 @@ function transactionCauses(
       holdsUp: ({ leftAtMs }) => leftAtMs === null || hasOffsets(it),
     }),
   );
+  const errors = [...hints.errors, ...hints.aborts.flatMap(({ error }) => error ?? [])];
+  const timedOut = hints.timeouts
+    .filter((it) => isSuspectTimeout(it, context))
+    .map((timeout): TransactionCause => {
+      const covers = (it: ErrorEvent): boolean =>
+        it.transactionalId === timeout.transactionalId && (isFenced(it) || isFollowUp(it));
+      const fenced = errors.find((it) => covers(it) && isFenced(it));
+      const finding = { ...timeoutFinding(timeout, fenced), ...about(timeout.topics) };
+      return {
+        ...causeOf(finding, fenced ? Rank.ERROR : Rank.TRANSACTION),
+        covers,
+        holdsUp: (it) => it.overrun === null && isInputOf(it, { wallMs: timeout.startedAtMs }),
+      };
+    });
   const aborted = hints.aborts
     .filter((it) => isSuspect(it, context))
+    .filter(({ error }) => error === null || !timedOut.some(({ covers }) => covers!(error)))
     .map((abort): TransactionCause => {
       const holdsUp = (it: UncommittedRecord): boolean => isInputOf(it, abort);
       if (abort.error === null)
         return {
           ...causeOf({ ...abortFinding(abort), ...about(abort.topics) }, Rank.TRANSACTION),
-          abort,
           holdsUp,
         };
       const error = {
@@ -302,10 +333,20 @@ function transactionCauses(
         likelyTopicOf: hints.likelyTopicOf,
       };
       const cause = causeOfError(error, Rank.ERROR, reasons, isMissing, false);
-      const sentence = `${cause.sentence}; the transaction of ${formatName(abort.transactionalId)} was then aborted`;
-      return { ...cause, ...(cause.cause !== 'noTopic' && { sentence }), abort, holdsUp };
+      const isStale = error.errorCode === ErrorCode.UNKNOWN_MEMBER_ID;
+      const overrun =
+        isStale && hints.uncommitted.find((it) => it.group === error.group && it.overrun)?.overrun;
+      const event = overrun
+        ? `${overrunText(overrun)}, so its offset commit failed with ${errorName(error.errorCode)}`
+        : eventSentence(cause);
+      const sentence = `${event}; the transaction of ${formatName(abort.transactionalId)} was then aborted`;
+      // The broker has aborted the transaction of a fenced producer before that error.
+      const isThen = cause.cause !== 'noTopic' && !isFenced(error);
+      const covers = (it: ErrorEvent): boolean =>
+        isFollowUp(it) && it.transactionalId === abort.transactionalId;
+      return { ...cause, ...(isThen && { sentence }), covers, holdsUp };
     });
-  return [...open, ...aborted];
+  return [...timedOut, ...open, ...aborted];
 }
 
 function causeOfReason(

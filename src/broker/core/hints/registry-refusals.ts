@@ -66,6 +66,18 @@ export function registryProblemOf({ key, request, user, errorCode }: RegistryRef
   return keyOf('registryId', request.subject ?? '', errorCode);
 }
 
+/** Returns what an application's error quotes of a refusal. A status alone may also be that of another service. */
+export function quotedPart(
+  { request, status }: RegistryRefusal,
+  error: string | null,
+): 'subject' | 'status' | null {
+  const words = error?.split(/[^\w.-]+|\.(?!\w)/) ?? [];
+  // A subject without a suffix may be the name of a topic.
+  const subject = request?.subject ?? '';
+  if (/-(?:key|value)$/.test(subject) && words.includes(subject)) return 'subject';
+  return words.includes(String(status)) ? 'status' : null;
+}
+
 function sentenceOf(refusal: ListedRefusal): string {
   const { request, user, status, errorCode, message, likelySubject } = refusal;
   if (user !== undefined || request === null) return loginText(user ?? null, status);
@@ -82,8 +94,11 @@ function sentenceOf(refusal: ListedRefusal): string {
     if (errorCode === SCHEMA_NOT_FOUND)
       return `a client looked up a schema that matched no version of ${subject} in the schema registry`;
   }
-  const reason = message === '' ? '' : `: ${message.replace(/\.$/, '')}`;
-  return `the schema registry refused ${requestText(request)} with HTTP ${status}${reason}`;
+  const code = `HTTP ${status}`;
+  // The message for an unknown route begins with its status.
+  const parts = message.startsWith(code) ? [message] : [code, message];
+  const reason = parts.filter(Boolean).join(': ').replace(/\.$/, '');
+  return `the schema registry refused ${requestText(request)} with ${reason}`;
 }
 
 function requestText(request: RegistryRequest): string {

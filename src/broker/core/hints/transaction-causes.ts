@@ -4,6 +4,7 @@ import type { ClusterFacts } from '../why/node-facts.ts';
 import { STALL_THRESHOLD_MS } from '../why/stalled-consumer-reasons.ts';
 import type { TransactionFacts } from '../why/why-view.ts';
 import type { Abort } from './aborted-transactions.ts';
+import type { TransactionTimeoutEvent } from './client-events.ts';
 import { isHandledError } from './last-errors.ts';
 import type { UncommittedRecord } from './uncommitted-records.ts';
 
@@ -42,7 +43,19 @@ export function isSuspect(abort: Abort, { uncommitted, awaited }: Context): bool
   return abort.topics.includes(awaited ?? '') || uncommitted.some((it) => isInputOf(it, abort));
 }
 
-/** Returns whether a group held a record when the transaction was aborted. */
-export function isInputOf({ firstAtMs, leftAtMs }: UncommittedRecord, { wallMs }: Abort): boolean {
+/** Tests also abandon transactions on purpose. Outside a wait, one counts only if it was to commit a group's input. */
+export function isSuspectTimeout(
+  { topics, hasOffsets, startedAtMs: wallMs }: TransactionTimeoutEvent,
+  { uncommitted, isWait, awaited }: Context,
+): boolean {
+  if (topics.includes(awaited ?? '')) return true;
+  return (isWait || hasOffsets) && uncommitted.some((it) => isInputOf(it, { wallMs }));
+}
+
+/** Returns whether a group held a record at that moment of a transaction. */
+export function isInputOf(
+  { firstAtMs, leftAtMs }: UncommittedRecord,
+  { wallMs }: Pick<Abort, 'wallMs'>,
+): boolean {
   return firstAtMs <= wallMs && wallMs <= (leftAtMs ?? Infinity);
 }

@@ -7,6 +7,7 @@ import {
   type JoinEvent,
   keyOf,
   type PartitionOffset,
+  type PollOverrunEvent,
   type ReceivedRange,
   type WriterClosedEvent,
   type WrittenEvent,
@@ -30,7 +31,12 @@ export type UncommittedRecord = {
   readonly leftAtMs: number | null;
   /** Whether the record was the end of a test that had what it needed, and did not wait for the commit. */
   readonly isTeardown: boolean;
+  /** Set if a member has exceeded its poll interval since it received the record, and nothing was committed afterwards. */
+  readonly overrun: PollOverrunEvent | null;
 };
+
+/** The last record that a group has received and committed. */
+export type CommittedRecord = Pick<UncommittedRecord, 'group' | 'record'>;
 
 type Writers = { readonly open: Set<string>; closedAtMs: number };
 type GroupRange = ReceivedRange & {
@@ -52,6 +58,7 @@ export class UncommittedRecords {
   private readonly subscriptions: RecentItems<readonly string[]> = new RecentItems(ENTRIES_MAX);
   /** The topics to which any member of a group has subscribed. */
   private readonly subscribed: RecentItems<true> = new RecentItems(ENTRIES_MAX);
+  private readonly overruns: RecentItems<PollOverrunEvent> = new RecentItems(ENTRIES_MAX);
 
   constructor(readers: GroupReaders) {
     this.readers = readers;
@@ -81,6 +88,10 @@ export class UncommittedRecords {
     if (first === 'shared') return;
     if (first === undefined) this.topicsByGroup.put(group, topics);
     else if (!topics.some((it) => first.includes(it))) this.topicsByGroup.put(group, 'shared');
+  }
+
+  onPollOverrun(event: PollOverrunEvent): void {
+    this.overruns.put(event.group, event);
   }
 
   onDelivery({ group, ...range }: Delivery, isOngoing: boolean): void {
@@ -130,11 +141,33 @@ export class UncommittedRecords {
     return [...this.ofDeletedTopics.values(), ...current];
   }
 
+  /** Returns, for each partition, the last record that a group which still has members has received and committed. */
+  listCommitted(facts: ClusterFacts | null): CommittedRecord[] {
+    const groups = (facts?.nodes ?? []).flatMap((it) => it.groups);
+    const active = new Map(
+      groups.filter((it) => it.members.length > 0).map((it) => [it.groupId, it]),
+    );
+    return [...this.ranges.values()].flatMap(({ group, topic, partition, offset: first }) => {
+      const offsets = active.get(group)?.offsets;
+      const next = offsets?.find((it) => it.topic === topic && it.partition === partition)?.offset;
+      if (next === undefined || next <= first) return [];
+      return [{ group, record: { topic, partition, offset: next - 1 } }];
+    });
+  }
+
   /** Tests with different topics share the group id, and the topic's producers have closed right after the delivery. */
   private isTeardown({ group, topic, wallMs }: GroupRange): boolean {
     const writers = this.writersByTopic.find(topic);
     if (this.topicsByGroup.find(group) !== 'shared' || writers?.open.size !== 0) return false;
     return writers.closedAtMs >= wallMs && writers.closedAtMs - wallMs < WAIT_MS_MIN;
+  }
+
+  private findOverrun(range: GroupRange, committed: number | undefined): PollOverrunEvent | null {
+    const { group, topic, partition, firstAtMs } = range;
+    const overrun = this.overruns.find(group);
+    if (overrun === undefined || overrun.wallMs < firstAtMs) return null;
+    const then = overrun.offsets.find((it) => it.topic === topic && it.partition === partition);
+    return then?.offset === committed ? overrun : null;
   }
 
   private isForeign(group: string, topic: string): boolean {
@@ -172,6 +205,7 @@ export class UncommittedRecords {
         receivedAtMs: range.wallMs,
         leftAtMs,
         isTeardown: this.isTeardown(range),
+        overrun: this.findOverrun(range, committed?.offset),
       },
     ];
   }

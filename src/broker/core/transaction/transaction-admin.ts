@@ -127,6 +127,7 @@ export function abortNextTimedOut(d: Decision): void {
   // The transaction may have ended since the check found it.
   if (metadata === undefined || !hasTimedOut(d, transactionalId, metadata)) return;
   const { producerId, producerEpoch } = metadata;
+  d.out.sends.push({ kind: 'timedOut', transactionalId, metadata });
   fence(d, {
     kind: 'fence',
     transactionalId,

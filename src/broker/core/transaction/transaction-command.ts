@@ -4,7 +4,7 @@
  */
 import type { Re2 } from '../../../base/text/re2.ts';
 import type { MarkerReceipt } from './marker-receipts.ts';
-import type { TransactionTopic } from './transaction-hard.ts';
+import type { TransactionMetadata, TransactionTopic } from './transaction-hard.ts';
 
 /**
  * InitProducerId. Like every command that may need a new producer id, it first arrives with a `newProducerId` of -1. If
@@ -122,9 +122,17 @@ export type WriteMarkers = {
 
 export type NeedsProducerId = InitProducerIdCommand | EndTransactionCommand | FenceCommand;
 
+/** Tells the host that the coordinator aborts a transaction because of its timeout. It has no result. */
+export type TimedOut = {
+  readonly kind: 'timedOut';
+  readonly transactionalId: string;
+  readonly metadata: TransactionMetadata;
+};
+
 /** A request from the core to the host. Its result comes back as one or more commands. */
 export type TransactionSend =
   | WriteMarkers
+  | TimedOut
   /** Asks the host to allocate a producer id and send the command again with it. */
   | { readonly kind: 'allocateProducerId'; readonly command: NeedsProducerId };
 

@@ -61,6 +61,8 @@ export type Reason = Finding<Cause> & {
   readonly resource?: string;
 };
 
+const DEPARTURE_TEXT = '; the client has disconnected since';
+
 /** Returns the reason for an event, marked as past if its client has left. */
 export function reasonOfEvent(
   reason: Reason,
@@ -68,8 +70,13 @@ export function reasonOfEvent(
   resource: string | null = null,
 ): Reason {
   if (hasLeft !== true) return reason;
-  const sentence = `${reason.sentence}; the client has disconnected since`;
+  const sentence = `${reason.sentence}${DEPARTURE_TEXT}`;
   return { ...reason, sentence, hasLeft, ...(resource ? { resource } : {}) };
+}
+
+/** Returns the sentence about the event alone, for a line that continues with what happened next. */
+export function eventSentence({ sentence, hasLeft }: Pick<Reason, 'sentence' | 'hasLeft'>): string {
+  return hasLeft ? sentence.replace(DEPARTURE_TEXT, '') : sentence;
 }
 
 export type ExplanationKind = 'group' | 'client' | 'transaction' | 'topic' | 'broker';

@@ -5,6 +5,7 @@
 import type { Api } from '../../../protocol/api.ts';
 import { ApiKey, responseHeaderVersion } from '../../../protocol/api-keys.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
+import type { AddPartitionsToTxnRequest } from '../../../protocol/generated/add-partitions-to-txn.ts';
 import type { ConsumerGroupHeartbeatRequest } from '../../../protocol/generated/consumer-group-heartbeat.ts';
 import { createPartitions } from '../../../protocol/generated/create-partitions.ts';
 import {
@@ -24,6 +25,7 @@ import type {
   JoinGroupRequest,
   JoinGroupResponse,
 } from '../../../protocol/generated/join-group.ts';
+import type { LeaveGroupRequest } from '../../../protocol/generated/leave-group.ts';
 import type {
   ListOffsetsRequest,
   ListOffsetsResponse,
@@ -47,6 +49,7 @@ import {
   keyOf,
   type PartitionOffset,
 } from '../../core/hints/client-events.ts';
+import type { TimedOut } from '../../core/transaction/transaction-command.ts';
 import type { NodeView } from '../../node/node-view.ts';
 import type { Partition } from '../../replication/partition.ts';
 import type { PartitionTable } from '../../replication/partition-table.ts';
@@ -55,6 +58,7 @@ import { finishDeliveries, noteDelivery } from './deliveries.ts';
 import { GroupPresence } from './group-presence.ts';
 import { GroupStarts, type Joiner } from './group-starts.ts';
 import { Outcomes } from './outcomes.ts';
+import { PollWatch } from './poll-watch.ts';
 import { TransactionWatch } from './transaction-watch.ts';
 import { WatchedConnection } from './watched-connection.ts';
 
@@ -81,6 +85,7 @@ export class ClientWatch {
   private readonly presence: GroupPresence;
   private readonly deadLetters: DeadLetterWatch;
   private readonly transactions: TransactionWatch;
+  private readonly polls: PollWatch;
 
   constructor(broker: WatchPorts, emit: ClientEventListener) {
     this.broker = broker;
@@ -90,6 +95,7 @@ export class ClientWatch {
     this.presence = new GroupPresence(broker, emit);
     this.deadLetters = new DeadLetterWatch(broker, emit);
     this.transactions = new TransactionWatch(broker, emit);
+    this.polls = new PollWatch(broker, emit);
   }
 
   onRequest(context: RequestContext, request: object): void {
@@ -154,6 +160,10 @@ export class ClientWatch {
     this.emit({ kind: 'shareStart', group, topic, partition: partitionIndex, offset });
   }
 
+  onTransactionTimeout(timedOut: TimedOut): void {
+    this.transactions.onTimeout(timedOut);
+  }
+
   onConnectionClosed(connectionId: number): void {
     const from = this.connections.get(connectionId);
     this.connections.delete(connectionId);
@@ -190,6 +200,10 @@ export class ClientWatch {
         return;
       case ApiKey.InitProducerId:
         this.transactions.onInitProducerId(from, request as InitProducerIdRequest);
+        return;
+      case ApiKey.AddPartitionsToTxn:
+        from.transactionalId =
+          (request as AddPartitionsToTxnRequest).v3AndBelowTransactionalId || undefined;
         return;
       case ApiKey.EndTxn:
         this.transactions.onEndTxn(from, request as EndTxnRequest);
@@ -238,11 +252,12 @@ export class ClientWatch {
         else this.presence.onMember(from, group);
         return;
       case ApiKey.LeaveGroup:
-        this.onLeave(from, group);
+        this.onLeave(from, group, (request as LeaveGroupRequest).members);
         return;
       case ApiKey.OffsetCommit:
       case ApiKey.TxnOffsetCommit:
         this.presence.onCommit(group);
+        this.polls.onCommit(from, apiKey, group);
         return;
       case ApiKey.ShareFetch:
         if (from.acquiredFor !== group) this.onShareFetch(from, group);
@@ -253,7 +268,12 @@ export class ClientWatch {
   }
 
   /** A consumer that has left may keep its connections, and any of those with its client id may be its own. */
-  private onLeave(from: WatchedConnection, group: string): void {
+  private onLeave(
+    from: WatchedConnection,
+    group: string,
+    members?: LeaveGroupRequest['members'],
+  ): void {
+    this.polls.onLeave(from, group, members);
     for (const it of this.connections.values())
       if (it.received.size > 0 && it.clientId === from.clientId) finishDeliveries(it, this.emit);
     this.presence.onLeave(from, group);
@@ -350,6 +370,7 @@ export class ClientWatch {
   private onJoinGroup(from: WatchedConnection, request: JoinGroupRequest): void {
     const { groupId: group, memberId, protocols, protocolType } = request;
     if (protocolType !== 'consumer' || protocols.length === 0) return;
+    this.polls.onJoin(from, group, request.rebalanceTimeoutMs);
     const topics = readSubscribedTopics(protocols[0]!.metadata) ?? [];
     this.emit({ kind: 'join', ...from.sender, group, topics });
     this.noteIfLate(from, group, { memberId, topics }, 'group.initial.rebalance.delay.ms');
@@ -365,10 +386,16 @@ export class ClientWatch {
   /** Apache Kafka has no initial delay for this protocol. */
   private onConsumerHeartbeat(
     from: WatchedConnection,
-    { groupId: group, memberEpoch, subscribedTopicNames }: ConsumerGroupHeartbeatRequest,
+    {
+      groupId: group,
+      memberEpoch,
+      subscribedTopicNames,
+      rebalanceTimeoutMs,
+    }: ConsumerGroupHeartbeatRequest,
   ): void {
-    if (memberEpoch === 0)
-      this.emit({ kind: 'join', ...from.sender, group, topics: subscribedTopicNames ?? [] });
+    if (memberEpoch !== 0) return;
+    this.polls.onJoin(from, group, rebalanceTimeoutMs);
+    this.emit({ kind: 'join', ...from.sender, group, topics: subscribedTopicNames ?? [] });
   }
 
   private onStreamsHeartbeat(

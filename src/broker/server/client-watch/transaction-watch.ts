@@ -1,11 +1,15 @@
-/** Reports aborts, and the commits that may make up for one. A producer that only commits yields no event. */
+/** Reports aborts, fencing, and the commits that may make up for an abort. A producer that only commits yields no event. */
 import { RecentItems } from '../../../base/collections/recent-items.ts';
 import { isInternalTopic } from '../../../base/internal-topics.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { EndTxnRequest, EndTxnResponse } from '../../../protocol/generated/end-txn.ts';
-import type { InitProducerIdRequest } from '../../../protocol/generated/init-producer-id.ts';
+import type {
+  InitProducerIdRequest,
+  InitProducerIdResponse,
+} from '../../../protocol/generated/init-producer-id.ts';
 import type { TransactionHost } from '../../coordinators/transactions/transaction-host.ts';
 import { type ClientEventListener, ENTRIES_MAX } from '../../core/hints/client-events.ts';
+import type { TimedOut } from '../../core/transaction/transaction-command.ts';
 import { TransactionStatus } from '../../core/transaction/transaction-hard.ts';
 import type { NodeView } from '../../node/node-view.ts';
 import type { WatchedConnection } from './watched-connection.ts';
@@ -49,8 +53,32 @@ export class TransactionWatch {
     };
   }
 
+  onTimeout({ transactionalId, metadata }: TimedOut): void {
+    const topics = metadata.topics.map(({ topic }) => topic);
+    this.commitsLeft.put(transactionalId, COMMITS_MAX);
+    this.emit({
+      kind: 'transactionTimeout',
+      transactionalId,
+      topics: topics.filter((it) => !isInternalTopic(it)),
+      hasOffsets: topics.some(isInternalTopic),
+      startedAtMs: metadata.startTimestampMs,
+      timeoutMs: metadata.transactionTimeoutMs,
+    });
+  }
+
   /** Epoch 0 of producer id 0 is what a client sends that has left both fields at zero. */
   onInitProducerId(from: WatchedConnection, request: InitProducerIdRequest): void {
     from.hasZeroProducerId = request.producerId === 0 && request.producerEpoch === 0;
+    const { transactionalId, producerId } = request;
+    if (!transactionalId || producerId >= 0) return;
+    const status = this.broker.transactions.findMetadata(transactionalId)?.status;
+    if (status === undefined) return;
+    from.onResponse = ({ errorCode }: InitProducerIdResponse) => {
+      // An open transaction is aborted first, and the new producer has to retry.
+      const hasAborted =
+        status === TransactionStatus.ONGOING && errorCode === ErrorCode.CONCURRENT_TRANSACTIONS;
+      if (errorCode === ErrorCode.NONE || hasAborted)
+        this.emit({ kind: 'producerReplaced', ...from.sender, transactionalId });
+    };
   }
 }

@@ -336,3 +336,42 @@ it.each([
 ])('omits passwords and binary data from the error %j', (text, error) => {
   expect(errorInHeaders([{ key: 'error', value: Buffer.from(text) }])).toBe(error);
 });
+
+it.each([
+  ["Subject 'invoices-value' not found", 'client shop then wrote 1 record to orders.dlq'],
+  ['status 404', 'client shop wrote 1 record to orders.dlq, with the error: status 404'],
+])("puts the registry's refusal before a dead letter with the error %j", (error, line) => {
+  const request = { operation: 'lookup', subject: 'invoices-value', version: null } as const;
+  const letter = { topic: 'orders.dlq', partition: 0, offset: 0, count: 1, isPartial: false };
+  const causes = causesOf(
+    { kind: 'registryRefusal', key: 'a', request, status: 404, errorCode: 40401, message: '' },
+    { kind: 'deadLetter', ...from('producer'), ...letter, error, wallMs: 0 },
+  );
+  expect(causes).toEqual([expect.stringContaining('requested subject invoices-value'), line]);
+});
+
+it.each([
+  [
+    1,
+    'client shop left group billing because it exceeded max.poll.interval.ms (6 s), and has not committed offset 1 of orders-0',
+  ],
+  [2, 'group billing received offset 2 of orders-0, and left without a commit'],
+])(
+  'names an exceeded poll interval only if the group has committed nothing since: %i',
+  (committed, line) => {
+    const overrun = {
+      group: 'billing',
+      intervalMs: 6000,
+      isStated: true,
+      offsets: at(1),
+      wallMs: 150,
+    };
+    const causes = causesOf(
+      started('billing', 0),
+      received('billing', 0, 3),
+      { kind: 'pollOverrun', ...from('billing'), ...overrun },
+      left('billing', committed),
+    );
+    expect(causes).toEqual([line]);
+  },
+);

@@ -136,7 +136,8 @@ export class TransactionHarness {
     for (const reply of out.replies) this.release(reply);
     for (const send of out.sends) {
       if (send.kind === 'writeMarkers') this.markers.push(send);
-      else this.run({ ...send.command, newProducerId: this.nextProducerId++ });
+      else if (send.kind === 'allocateProducerId')
+        this.run({ ...send.command, newProducerId: this.nextProducerId++ });
     }
   }
 
