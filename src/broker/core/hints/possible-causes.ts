@@ -189,18 +189,10 @@ export function possibleCauses(evidence: Evidence): PossibleCause[] {
       );
     }),
     ...hints.skips.map((it) => causeOf(skipFinding(withOwnGroups(it, name)), rankOfSkip(it))),
-    ...hints.uncommitted.flatMap((it) => {
+    ...hints.uncommitted
       // The offset of a transaction's input is committed with it.
-      if (transactions.some(({ holdsUp }) => holdsUp(it))) return [];
-      const finding = uncommittedFinding(it);
-      if (isWait && it.overrun !== null) return causeOf(finding, Rank.UNREAD);
-      if (it.hasCommitted && it.leftAtMs !== null && !it.isTeardown)
-        return causeOf(finding, Rank.UNCOMMITTED);
-      if (!isWait) return [];
-      if (it.hasCommitted) return causeOf(finding, Rank.BLOCKED);
-      // Earlier tests may have read the topic in the same way, so only the latest group counts.
-      return causeOf(finding, Rank.NEVER_COMMITTED, keyOf('never', it.record.topic));
-    }),
+      .filter((it) => !transactions.some(({ holdsUp }) => holdsUp(it)))
+      .flatMap((it) => causeOfUncommitted(it, isWait) ?? []),
     ...hints.misspellings.map((it) =>
       causeOf(misspellingFinding(it, !isMissing(it.topic)), Rank.STUCK, keyOf('noTopic', it.topic)),
     ),
@@ -344,9 +336,21 @@ function transactionCauses(
       const isThen = cause.cause !== 'noTopic' && !isFenced(error);
       const covers = (it: ErrorEvent): boolean =>
         isFollowUp(it) && it.transactionalId === abort.transactionalId;
-      return { ...cause, ...(isThen && { sentence }), covers, holdsUp };
+      const output = overrun ? about(abort.topics) : {};
+      return { ...cause, ...output, ...(isThen && { sentence }), covers, holdsUp };
     });
   return [...timedOut, ...open, ...aborted];
+}
+
+function causeOfUncommitted(it: UncommittedRecord, isWait: boolean): PossibleCause | null {
+  const finding = uncommittedFinding(it);
+  if (isWait && it.overrun !== null) return causeOf(finding, Rank.UNREAD);
+  if (it.hasCommitted && it.leftAtMs !== null && !it.isTeardown)
+    return causeOf(finding, Rank.UNCOMMITTED);
+  if (!isWait) return null;
+  if (it.hasCommitted) return causeOf(finding, Rank.BLOCKED);
+  // Earlier tests may have read the topic in the same way, so only the latest group counts.
+  return causeOf(finding, Rank.NEVER_COMMITTED, keyOf('never', it.record.topic));
 }
 
 function causeOfReason(
