@@ -16,7 +16,9 @@ it.each([
   [[{ ...INTENDED, failure: 'TypeError' }], ['--old: TypeError', 'has not occurred']],
   [[], ['nothing was checked']],
 ])('reports an outcome that the intended breaks do not explain (%#)', (outcomes, messages) => {
-  expect(findProblems(outcomes, [INTENDED])).toEqual(messages.map(expect.stringContaining));
+  expect(findProblems(outcomes, [INTENDED])).toEqual(
+    messages.map((text) => expect.stringContaining(text)),
+  );
 });
 
 it('finds the upgrade step of each intended break in the manual', () => {

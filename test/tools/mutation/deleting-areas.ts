@@ -128,6 +128,7 @@ export const DELETING_AREAS: readonly Area[] = [
     ),
     functions: {
       'start/detached/control-server.ts': 'detachedAnnouncer serveControl removeOpenFile',
+      'start/detached/last-start.ts': 'keepLastStart forgetLastStart findCrashed',
       'start/detached/log-files.ts': 'keepLog keepOpenLog',
       'start/detached/spawn-detached.ts': 'spawnDetached',
       'containers/stack/confinement.ts': 'directory write close',
