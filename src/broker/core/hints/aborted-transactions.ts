@@ -5,6 +5,7 @@ import type { ErrorEvent, SuccessEvent, TransactionEndEvent } from './client-eve
 import { isFollowUp, type LastErrors } from './last-errors.ts';
 
 const IDS_MAX = 200;
+const TOPICS_MAX = 1000;
 /** The first write of a transaction may be refused just before the transaction begins on its coordinator. */
 const BEFORE_START_MS = 1000;
 
@@ -48,7 +49,13 @@ export class AbortedTransactions {
     if (error === null && topics.length === 0) return;
     // The topic of a refused offset is an input.
     const refused = error?.apiKey === ApiKey.TxnOffsetCommit ? null : error?.topic;
-    this.aborts.put(id, { ...end, error, topics: refused ? [refused] : topics });
+    // The error that has aborted an output can abort its dead letter too.
+    const before =
+      error !== null && earlier?.error?.errorCode === error.errorCode ? earlier.topics : [];
+    const affected = refused
+      ? [refused]
+      : [...new Set([...before, ...topics])].slice(0, TOPICS_MAX);
+    this.aborts.put(id, { ...end, error, topics: affected });
   }
 
   clear(): void {

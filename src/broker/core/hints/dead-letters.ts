@@ -1,12 +1,14 @@
 /** Recognizes dead-letter and retry topics and their error headers, and keeps what applications have written to them. */
 import { RecentItems } from '../../../base/collections/recent-items.ts';
 import { excerpt } from '../../../base/text/excerpt.ts';
+import { printableText } from '../../../base/text/printable-text.ts';
 import type { RecordHeader } from '../../../protocol/records/record-cursor.ts';
 import { type DeadLetterEvent, type ErrorEvent, keyOf } from './client-events.ts';
 import type { ReceivedRecords } from './received-records.ts';
 
 const TOPICS_MAX = 200;
 const ERROR_CHARS_MAX = 200;
+const LONG_BYTES = 8;
 const DEAD_LETTER_NAME = /-(?:dlt|dlq|dead-?letters?|retry|retries|parking-?lot)[-\d]/;
 /** Business topics have such names too, as in `payments.failed`, so their records also need an error header. */
 const FAILURE_NAME = /-(?:dead|errors?|failed|failures?|invalid|rejected|poison|quarantine)-/;
@@ -47,9 +49,10 @@ export function errorInHeaders(headers: readonly RecordHeader[]): string | null 
     messages.at(-1) ??
     matching(CLASS_HEADER).at(-1);
   const text = header?.value?.toString('utf8', 0, 4 * ERROR_CHARS_MAX).trim();
-  // A header can hold a number in binary form.
-  if (!text || text.includes('\0')) return null;
-  return excerpt(text.split(/\r?\n/)[0]!.replace(PASSWORD, '$1$2***'), ERROR_CHARS_MAX);
+  // A header can hold a number in binary form. A parser's error can quote binary input too, but after some words.
+  if (!text || text.slice(0, LONG_BYTES).includes('\0')) return null;
+  const line = text.split(/\r?\n/)[0]!.replace(PASSWORD, '$1$2***');
+  return excerpt(printableText(line), ERROR_CHARS_MAX);
 }
 
 /** Groups the letters that a client has written with the same error, as to a retry topic and then to a dead-letter topic. */

@@ -1,8 +1,10 @@
 /** The rules of the hints for orders of events that a real client produces only now and then. */
 import { expect, it } from 'vitest';
+import { AbortedTransactions } from '../../../../src/broker/core/hints/aborted-transactions.ts';
 import type { ClientEvent, ErrorEvent } from '../../../../src/broker/core/hints/client-events.ts';
 import { errorInHeaders } from '../../../../src/broker/core/hints/dead-letters.ts';
 import { Hints } from '../../../../src/broker/core/hints/hints.ts';
+import { LastErrors } from '../../../../src/broker/core/hints/last-errors.ts';
 import { possibleCauses } from '../../../../src/broker/core/hints/possible-causes.ts';
 import { ApiKey } from '../../../../src/protocol/api-keys.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
@@ -328,11 +330,24 @@ it('names the missing topic, and not the refused abort of a transaction that has
   expect(causes).toEqual([expect.stringMatching(/^client shop requested topic invoice, /)]);
 });
 
+it("keeps the topic of an abort when the same error also aborts the record's dead letter", () => {
+  const aborts = new AbortedTransactions(new LastErrors());
+  const id = { transactionalId: 'billing-tx' };
+  const [error] = refused('group', ApiKey.TxnOffsetCommit, ErrorCode.UNKNOWN_MEMBER_ID, 0);
+  for (const topic of ['invoices', 'orders.dlq']) {
+    aborts.onError({ ...(error as ErrorEvent), ...id });
+    const end = { ...id, isCommit: false, topics: [topic], startedAtMs: 0, wallMs: 0 };
+    aborts.onEnd({ kind: 'transactionEnd', ...from('coordinator'), ...end });
+  }
+  expect(aborts.list().map(({ topics }) => topics)).toEqual([['invoices', 'orders.dlq']]);
+});
+
 it.each([
   ['cannot reach postgres://shop:p@ss@db/x', 'cannot reach postgres://shop:***@db/x'],
   ['jdbc:mysql://db/x?password=hush&ssl=true', 'jdbc:mysql://db/x?password=***&ssl=true'],
   ['wrong password for http://db:80/a@b', 'wrong password for http://db:80/a@b'],
   ['\0\0\x01\x2c', null],
+  ['Unexpected token \0\x1b', 'Unexpected token \\x00\\x1b'],
 ])('omits passwords and binary data from the error %j', (text, error) => {
   expect(errorInHeaders([{ key: 'error', value: Buffer.from(text) }])).toBe(error);
 });
