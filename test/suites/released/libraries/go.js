@@ -1,7 +1,8 @@
 // The API and the example of the last release's Go library. The Go project's apidiff compares the API.
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { readdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { temporaryDirectory } from '../../../support/run.js';
 import { installModule } from '../../sdk/go.js';
 import { findGoFailure } from './reports.js';
 
@@ -30,10 +31,14 @@ export async function runGoExample(checkout, workspace) {
   const tests = readdirSync(cwd)
     .filter((name) => name.endsWith('_test.go'))
     .map((name) => join(cwd, name));
+  // The example looks for the executable on the PATH.
+  const bin = temporaryDirectory('bin');
+  symlinkSync(workspace.executable, join(bin, 'odradek'));
+  const env = { PATH: `${bin}${delimiter}${workspace.env.PATH}` };
   const results = [];
   for (const title of tests.flatMap((path) => readFileSync(path, 'utf8').match(TEST_NAME) ?? [])) {
     const output = await workspace
-      .run(program, ['-test.v', `-test.run=^${title}$`], { cwd })
+      .run(program, ['-test.v', `-test.run=^${title}$`], { cwd, env })
       .catch(({ message }) => message.replace(/^.*: ended with [12]\n/, ''));
     results.push({ title, failure: findGoFailure(title, output) });
   }
