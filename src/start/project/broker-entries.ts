@@ -44,7 +44,13 @@ export function addBrokerEntry({
       loopbackPorts,
       dockerBootstrapServers,
     };
-    const path = join(privateDirectory('brokers'), `${pid}.json`);
+    const pathOf = (id: number): string => join(privateDirectory('brokers'), `${id}.json`);
+    // A killed broker counts as running until its process is reaped, which a container without an init never does.
+    for (const other of readBrokerEntries()) {
+      if (other.directory === entry.directory && other.bootstrapServers === entry.bootstrapServers)
+        rmSync(pathOf(other.pid), { force: true });
+    }
+    const path = pathOf(pid);
     const write = (): void => writeFileSync(path, JSON.stringify(entry));
     write();
     keepTemporaryFile(path, write);

@@ -9,11 +9,12 @@ import {
   readFileSync,
   realpathSync,
   renameSync,
+  rmSync,
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
+import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { accepts } from '../../support/accepts.js';
 import { freePorts } from '../../support/free-port.js';
 import { addressesIn } from '../../support/process/child.js';
@@ -135,7 +136,8 @@ it('restart starts a killed broker with its options and data, and a plain start 
   expect(restarted.stderr).not.toContain('has schemas');
   const { pid: _, brokers: __, ...addresses } = first as typeof first & { brokers: unknown };
   expect(JSON.parse(restarted.stdout)).toMatchObject(addresses);
-  expect((await odradek(['schemas', 'list'])).stdout).toContain('notes-value');
+  const listed = await odradek(['schemas', 'list']);
+  expect(listed.stdout, listed.stderr).toContain('notes-value');
   await odradek(['stop']);
   expect(controlFiles()).toEqual([]);
   expect((await odradek(DETACH)).stderr).toContain('has schemas: start with --schema-registry');
@@ -145,8 +147,9 @@ it('restart starts a killed broker with its options and data, and a plain start 
 it("a client command does not turn to port 9092 while the project's broker has crashed", async () => {
   const broker = await detach(['--memory']);
   await crash(broker);
-  // Until the system has reaped the process, the command tries the broker's own port.
-  await vi.waitFor(() => expect(() => process.kill(broker.pid, 0)).toThrow('ESRCH'), PATIENT);
+  // A command removes this entry once the process is reaped, which not every system does.
+  const entries = readdirSync(directory).find((it) => it.startsWith('odradek-brokers'))!;
+  rmSync(join(directory, entries, `${broker.pid}.json`));
   expect(await odradek(['topics', 'list'])).toMatchObject({
     code: 1,
     stderr: expect.stringContaining(
