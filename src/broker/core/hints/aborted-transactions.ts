@@ -14,7 +14,7 @@ export type Abort = TransactionEndEvent & { readonly error: ErrorEvent | null };
 
 export class AbortedTransactions {
   private readonly lastErrors: LastErrors;
-  /** By transactional id, the first error that no retry has overcome. */
+  /** By transactional id, the last error that no retry has overcome and that is no follow-up of another. */
   private readonly errors: RecentItems<ErrorEvent> = new RecentItems(IDS_MAX);
   private readonly aborts: RecentItems<Abort> = new RecentItems(IDS_MAX);
 

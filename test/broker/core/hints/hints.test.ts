@@ -345,6 +345,13 @@ it("keeps the topic of an abort when the same error also aborts the record's dea
 it.each([
   ['cannot reach postgres://shop:p@ss@db/x', 'cannot reach postgres://shop:***@db/x'],
   ['jdbc:mysql://db/x?password=hush&ssl=true', 'jdbc:mysql://db/x?password=***&ssl=true'],
+  ['cannot parse {"password": "a \\" b", "id": 7}', 'cannot parse {"password": ***, "id": 7}'],
+  ["refused {'token': 'a b', 'id': 7}", "refused {'token': ***, 'id': 7}"],
+  ['dial {User:shop Password:hush Port:1}', 'dial {User:shop Password:*** Port:1}'],
+  ['login with password="a b" failed', 'login with password=*** failed'],
+  ['GET /x?api_key=a&access_token=b&id=7', 'GET /x?api_key=***&access_token=***&id=7'],
+  ['Authorization: Bearer eyJhbGciOi.eyJzdWIiOi.c2ln', 'Authorization: Bearer ***'],
+  ['Bearer token expired, unexpected token: }', 'Bearer token expired, unexpected token: }'],
   ['wrong password for http://db:80/a@b', 'wrong password for http://db:80/a@b'],
   ['\0\0\x01\x2c', null],
   ['Unexpected token \0\x1b', 'Unexpected token \\x00\\x1b'],
