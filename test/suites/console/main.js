@@ -10,9 +10,10 @@ import { parseOptions, runSuite, selectByName } from '../../support/suite.js';
 
 const PACKAGE = 'chromium-headless-shell';
 const PATHS = [`/usr/bin/${PACKAGE}`, '/usr/bin/chromium', '/usr/bin/google-chrome'];
-/** The short form: the main pages, destructive dialogs, dead letters, and the pages of a test broker. */
+/** The short form: the main pages, destructive dialogs, passwords, dead letters, and the pages of a test broker. */
 const SHORT = [
   'confirmations',
+  'connector-form',
   'console',
   'dead-letters',
   'flow',
