@@ -19,7 +19,7 @@ const ALL = Object.keys(PLAN);
 const BENCHES = ALL.filter((name) => !name.includes(' '));
 const SETS = new Map(Object.entries({ core: CORE, manual: MANUAL }));
 /** These benchmarks have cases that `--case` can select. */
-const WITH_CASES = ['capacity', 'connect-java', 'produce', 'replicated', 'stalls'];
+const WITH_CASES = ['capacity', 'connect-java', 'features', 'produce', 'replicated', 'stalls'];
 
 const usage = `npm run bench                  all of: ${BENCHES.join(', ')}, and the profiles
 npm run bench -- core          ${CORE.join(', ')}: about 15 minutes
@@ -45,6 +45,7 @@ const KINDS = ['odradek', 'kafka'];
 /** These benchmarks write little or no data, so memory need not be pre-touched for them. */
 const WITHOUT_DATA = [
   'run',
+  'features',
   'beside',
   'stalls',
   'console',

@@ -97,7 +97,8 @@ export function plotSvg(reports) {
   const rows = [];
   let y = TOP;
   for (const { name, title, rows: all } of reports) {
-    const drawn = all.filter(isDrawn);
+    // The baselines of features are no brokers.
+    const drawn = name === 'features' ? [] : all.filter(isDrawn);
     if (drawn.length === 0) continue;
     const section = SECTIONS[name] ?? `${name}: ${title}`;
     rows.push(textAt(MARGIN, y + ROW_HEIGHT - 5, section, 'class="section"'));

@@ -15,6 +15,7 @@ export const kindNames = {
   kafka: 'Apache Kafka',
   other: 'the other build',
   kfake: 'kfake',
+  baseline: 'baseline',
   mock: "librdkafka's mock",
 };
 
@@ -81,7 +82,8 @@ export class Report {
 
   /**
    * Adds one sample. `better` is 'lower' or 'higher'. `goal` limits Odradek's figure (`max`, `min`) or its ratio to
-   * Apache Kafka's, or else kfake's (`ratioMax`, `ratioMin`), or requires it to beat every other broker (`isAhead`).
+   * Apache Kafka's, or else kfake's or the baseline's (`ratioMax`, `ratioMin`), or requires it to beat every other
+   * broker (`isAhead`).
    */
   add(kind, label, unit, value, { better = 'lower', goal = undefined } = {}) {
     let row = this.rowByLabel.get(label);
@@ -113,7 +115,8 @@ export class Report {
       const medians = {};
       for (const [kind, samples] of Object.entries(row.samples)) medians[kind] = median(samples);
       const { odradek: ours = Number.NaN } = medians;
-      const theirs = medians.kafka ?? medians.other ?? medians.kfake ?? Number.NaN;
+      const theirs =
+        medians.kafka ?? medians.other ?? medians.kfake ?? medians.baseline ?? Number.NaN;
       const ratio = ours / theirs;
       const others = Object.keys(medians).filter((kind) => kind !== 'odradek');
       const verdict = isMet(
@@ -188,7 +191,8 @@ export function roundsOf({ rounds, rows, curves }) {
 
 function rowLines({ kinds, rows }) {
   const isOfBuilds = kinds.includes('other');
-  const isComparison = isOfBuilds || (kinds.length === 2 && kinds.includes('kafka'));
+  const isPair = kinds.length === 2 && (kinds.includes('kafka') || kinds.includes('baseline'));
+  const isComparison = isOfBuilds || isPair;
   const baselines = isComparison ? kinds.filter((kind) => kind !== 'odradek') : [];
   // Goals refer to other brokers or to a single build, so a comparison of two builds omits them.
   const hasGoal = !isOfBuilds && rows.some(({ goal }) => goal !== undefined);

@@ -16,7 +16,7 @@ const INTRODUCTION = `# Benchmark results
 \`npm run bench -- publish\` generates this file. The manual has the [summary and the method](../../../docs/reference/benchmarks.md), and
 [README.md](README.md) explains how to run the benchmarks.`;
 
-const GOALS_NOTE = `The ratio is Odradek's figure divided by Apache Kafka's, or by kfake's for test files. A goal that ends in "x" is a limit for that ratio. Any other goal is a
+const GOALS_NOTE = `The ratio is Odradek's figure divided by Apache Kafka's, by kfake's for test files, or by the baseline's for features. A goal that ends in "x" is a limit for that ratio. Any other goal is a
 limit for Odradek's own figure. "Ahead of each" means better than every other broker in the table. The goals for the
 [longest ticks](#longest-ticks) are counted separately.`;
 
