@@ -169,9 +169,20 @@ const CONTAINER_PARTS: readonly string[] = [
   'testcontainers',
 ];
 
-/** The parts of `testing` from the bottom up. '' is the waits and the snapshot format at its top. */
+/** The parts of `testing` from the bottom up. '' is the waits at its top. */
 const TESTING_PARTS: readonly string[] = [
-  ...['', 'time', 'groups', 'topics', 'seeding', 'connect', 'audit', 'faults', 'chaos'],
+  ...[
+    '',
+    'snapshots',
+    'time',
+    'groups',
+    'topics',
+    'seeding',
+    'connect',
+    'audit',
+    'faults',
+    'chaos',
+  ],
   ...['control', 'cluster', 'api', 'http', 'host'],
   ...['library', 'vitest', 'jest', 'hosted', 'run', 'index.ts'],
 ];

@@ -40,7 +40,7 @@ export {
   type WithRegistry,
 } from './library/test-broker.ts';
 export { startTestCluster } from './library/test-cluster.ts';
-export type { Snapshot } from './snapshot-type.ts';
+export type { Snapshot } from './snapshots/snapshot-type.ts';
 export type { AdvanceOptions, Duration, TestTime } from './time/time-types.ts';
 export type {
   HeaderValue,

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { MemoryDisk } from '../../src/broker/runtime/disk/memory-disk.ts';
 import { findShortFile } from '../../src/broker/storage/saved-snapshot.ts';
 import { downloadSnapshot } from '../../src/testing/api/download-snapshot.ts';
-import { writeSnapshot } from '../../src/testing/snapshot-writer.ts';
+import { writeSnapshot } from '../../src/testing/snapshots/snapshot-writer.ts';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 
 function fileOf(path: string, text: string, onRead = (): void => {}) {

@@ -6,7 +6,7 @@ import { Client } from '../../src/client/client.ts';
 import { GroupMember } from '../../src/client/group/group-member.ts';
 import { startBroker } from '../../src/index.ts';
 import { startTestBroker, type TestBroker } from '../../src/testing/index.ts';
-import type { MemorySnapshot } from '../../src/testing/snapshot.ts';
+import type { MemorySnapshot } from '../../src/testing/snapshots/snapshot.ts';
 import { batchOf, fetchRequest, produceRequest } from '../simulator/topics.ts';
 import { TcpClient } from '../support/tcp-client.ts';
 import { temporaryDirectory } from '../support/temporary-directory.js';

@@ -7,7 +7,7 @@ import {
   findClusterSnapshot,
   memberDirectory,
 } from '../../testing/cluster/cluster-snapshot.ts';
-import { type MemorySnapshot, readSnapshot } from '../../testing/snapshot.ts';
+import { type MemorySnapshot, readSnapshot } from '../../testing/snapshots/snapshot.ts';
 
 export type LoadedSnapshot =
   | { readonly broker: MemorySnapshot; readonly cluster?: undefined }

@@ -1,8 +1,8 @@
 /** Saves a snapshot that a broker in another process holds. */
 import { UserError } from '../../base/user-error.ts';
 import { MANIFEST_FILE, type SnapshotFile } from '../../broker/storage/saved-snapshot.ts';
-import { manifestFile, type SavedFile } from '../snapshot-manifest.ts';
-import { writeSnapshot } from '../snapshot-writer.ts';
+import { manifestFile, type SavedFile } from '../snapshots/snapshot-manifest.ts';
+import { writeSnapshot } from '../snapshots/snapshot-writer.ts';
 import type { TestingClient } from './testing-client.ts';
 
 /**

@@ -11,7 +11,7 @@ import type { ListedFault } from '../faults/faults.ts';
 import type { FaultOptions, ReportOptions, RequestFilter, SentRequest } from '../faults/types.ts';
 import type { GroupPositions } from '../groups/group-inspector.ts';
 import type { GroupMember, GroupOffset, ReadyOptions } from '../groups/group-types.ts';
-import type { SnapshotManifest } from '../snapshot-manifest.ts';
+import type { SnapshotManifest } from '../snapshots/snapshot-manifest.ts';
 import type { Duration } from '../time/time-types.ts';
 import type { ReadOptions, TestRecord } from '../topics/record-types.ts';
 import type { TestTopic } from '../topics/topic-types.ts';

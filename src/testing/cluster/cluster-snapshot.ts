@@ -8,10 +8,10 @@ import { join } from 'node:path';
 import { ReadOnlyDisk } from '../../broker/runtime/disk/read-only-disk.ts';
 import { registeredBrokerIds } from '../../broker/storage/metadata-check.ts';
 import { storedNodeIds } from '../../start/cluster-directories.ts';
-import { type MemorySnapshot, readSnapshot } from '../snapshot.ts';
-import type { SavedFile } from '../snapshot-manifest.ts';
-import type { Snapshot } from '../snapshot-type.ts';
-import { writeSnapshot } from '../snapshot-writer.ts';
+import { type MemorySnapshot, readSnapshot } from '../snapshots/snapshot.ts';
+import type { SavedFile } from '../snapshots/snapshot-manifest.ts';
+import type { Snapshot } from '../snapshots/snapshot-type.ts';
+import { writeSnapshot } from '../snapshots/snapshot-writer.ts';
 
 export class ClusterSnapshot implements Snapshot {
   private readonly byNode: ReadonlyMap<number, MemorySnapshot>;

@@ -4,8 +4,8 @@ import { keepProcessAlive } from '../../platform/process/keep-process-alive.ts';
 import type { NodeContext } from '../../start/nodes.ts';
 import { SingleNode } from '../../start/single-node.ts';
 import { TestFaults } from '../faults/faults.ts';
-import { MemorySnapshot } from '../snapshot.ts';
-import type { Snapshot } from '../snapshot-type.ts';
+import { MemorySnapshot } from '../snapshots/snapshot.ts';
+import type { Snapshot } from '../snapshots/snapshot-type.ts';
 import { TestProcess } from './test-process.ts';
 import { type ControlSettings, newTestTarget, type TestTarget } from './test-target.ts';
 

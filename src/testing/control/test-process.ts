@@ -9,8 +9,8 @@ import type { StateSeenByClients } from '../../broker/core/controller/bump-after
 import type { LateWritesByLog } from '../../broker/log/state/skipped-time.ts';
 import { BrokerProcess, type BrokerProcessOptions } from '../../broker/runtime/broker-process.ts';
 import { MemoryDisk } from '../../broker/runtime/disk/memory-disk.ts';
-import { MemorySnapshot, onlyLogDir } from '../snapshot.ts';
-import type { SnapshotAge } from '../snapshot-manifest.ts';
+import { MemorySnapshot, onlyLogDir } from '../snapshots/snapshot.ts';
+import type { SnapshotAge } from '../snapshots/snapshot-manifest.ts';
 import { type ClockFollower, followClock, untilIdle } from '../time/follow-clock.ts';
 import { TestClock } from '../time/test-clock.ts';
 import type { ClockTarget } from '../time/time.ts';

@@ -5,7 +5,7 @@ import { keepProcessAlive } from '../../platform/process/keep-process-alive.ts';
 import type { ClusterBroker } from '../../start/library/cluster-options.ts';
 import type { NodeContext } from '../../start/nodes.ts';
 import type { TestFaults } from '../faults/faults.ts';
-import type { Snapshot } from '../snapshot-type.ts';
+import type { Snapshot } from '../snapshots/snapshot-type.ts';
 import type { TestClock } from '../time/test-clock.ts';
 import { type ClockTarget, testTime } from '../time/time.ts';
 import type { TestTime } from '../time/time-types.ts';

@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { downloadSnapshot } from '../api/download-snapshot.ts';
-import type { Snapshot } from '../snapshot-type.ts';
+import type { Snapshot } from '../snapshots/snapshot-type.ts';
 import type { BrokerApi } from './broker-api.ts';
 import type { HostedBroker, HostedSnapshot } from './hosted-types.ts';
 

@@ -11,7 +11,7 @@ import type {
   RequestFilter,
   SentRequest,
 } from '../faults/types.ts';
-import type { Snapshot } from '../snapshot-type.ts';
+import type { Snapshot } from '../snapshots/snapshot-type.ts';
 import type { TestTime } from '../time/time-types.ts';
 import type { TestTopics, TopicAccess, TopicValues } from '../topics/topic-types.ts';
 import type { AuditOptions, AuditReport } from '../verdict/findings/report-types.ts';

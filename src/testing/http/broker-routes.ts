@@ -7,7 +7,7 @@ import type { Request, Url } from '../../http/fastify.ts';
 import { BadRequestError, integerParam, NotFoundError, stringParam } from '../../http/query.ts';
 import type { BodyOf } from '../api/routes.ts';
 import type { TestTarget } from '../control/test-target.ts';
-import type { Snapshot } from '../snapshot-type.ts';
+import type { Snapshot } from '../snapshots/snapshot-type.ts';
 import type { DataAccess } from './data-access.ts';
 import { snapshotDownload } from './snapshot-download.ts';
 import { withHttpErrors } from './waits.ts';

@@ -1,8 +1,8 @@
 /** A snapshot as the files that `Snapshot.save` would write, for clients that download it. */
 import { ClusterSnapshot } from '../cluster/cluster-snapshot.ts';
-import type { MemorySnapshot } from '../snapshot.ts';
-import type { SavedFile, SnapshotAge } from '../snapshot-manifest.ts';
-import type { Snapshot } from '../snapshot-type.ts';
+import type { MemorySnapshot } from '../snapshots/snapshot.ts';
+import type { SavedFile, SnapshotAge } from '../snapshots/snapshot-manifest.ts';
+import type { Snapshot } from '../snapshots/snapshot-type.ts';
 
 export type SnapshotDownload = SnapshotAge & { readonly files: readonly SavedFile[] };
 

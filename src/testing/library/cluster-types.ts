@@ -3,7 +3,7 @@ import type { Cluster, StartClusterOptions } from '../../start/library/cluster-o
 import type { AuditAccess } from '../audit/audit-access.ts';
 import type { ConnectAccess } from '../connect/connect-types.ts';
 import type { Faults, ReportOptions, RequestFilter, SentRequest } from '../faults/types.ts';
-import type { Snapshot } from '../snapshot-type.ts';
+import type { Snapshot } from '../snapshots/snapshot-type.ts';
 import type { TestTime } from '../time/time-types.ts';
 import type { TestTopics, TopicAccess, TopicValues } from '../topics/topic-types.ts';
 import type { WaitOptions } from '../wait.ts';

@@ -6,7 +6,7 @@ import { checkOptions, type OptionTypes } from '../../start/option-validation.ts
 import type { AuditAccess } from '../audit/audit-access.ts';
 import type { ConnectAccess } from '../connect/connect-types.ts';
 import type { Faults, ReportOptions, RequestFilter, SentRequest } from '../faults/types.ts';
-import type { Snapshot } from '../snapshot-type.ts';
+import type { Snapshot } from '../snapshots/snapshot-type.ts';
 import type { TestTime } from '../time/time-types.ts';
 import type { TestTopics, TopicAccess, TopicValues } from '../topics/topic-types.ts';
 import { topicsByName } from '../topics/topics-option.ts';

@@ -1,10 +1,14 @@
 /** Writes and reads the manifest of a saved snapshot: its timing, and the sizes that `findShortFile` checks. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { SnapshotPeriod } from '../base/data-age.ts';
-import { storedText } from '../base/text/decode-text.ts';
-import type { LateWritesByLog } from '../broker/log/state/skipped-time.ts';
-import { MANIFEST_FILE, RECORD_FILE, type SnapshotFile } from '../broker/storage/saved-snapshot.ts';
+import type { SnapshotPeriod } from '../../base/data-age.ts';
+import { storedText } from '../../base/text/decode-text.ts';
+import type { LateWritesByLog } from '../../broker/log/state/skipped-time.ts';
+import {
+  MANIFEST_FILE,
+  RECORD_FILE,
+  type SnapshotFile,
+} from '../../broker/storage/saved-snapshot.ts';
 
 export type SavedFile = SnapshotFile & {
   readonly content: () => Iterable<Uint8Array> | AsyncIterable<Uint8Array>;

@@ -1,23 +1,23 @@
 /** The snapshot of one in-memory broker. When saved, it is an Apache Kafka data directory. */
 import { readdir, readFile } from 'node:fs/promises';
 import { join, sep } from 'node:path';
-import type { SnapshotPeriod } from '../base/data-age.ts';
-import { UserError } from '../base/user-error.ts';
-import type { KafkaConfig } from '../broker/core/config/kafka-config.ts';
-import { isLiveLogName, parseLogDirectoryName } from '../broker/log/file-names.ts';
-import { brokenLinkError } from '../broker/log/foreign-entries.ts';
-import { withPendingChanges } from '../broker/runtime/disk/deferring-disk.ts';
-import { MemoryDisk } from '../broker/runtime/disk/memory-disk.ts';
-import { ReadOnlyDisk } from '../broker/runtime/disk/read-only-disk.ts';
-import { META_PROPERTIES_FILE } from '../broker/storage/meta-properties.ts';
+import type { SnapshotPeriod } from '../../base/data-age.ts';
+import { UserError } from '../../base/user-error.ts';
+import type { KafkaConfig } from '../../broker/core/config/kafka-config.ts';
+import { isLiveLogName, parseLogDirectoryName } from '../../broker/log/file-names.ts';
+import { brokenLinkError } from '../../broker/log/foreign-entries.ts';
+import { withPendingChanges } from '../../broker/runtime/disk/deferring-disk.ts';
+import { MemoryDisk } from '../../broker/runtime/disk/memory-disk.ts';
+import { ReadOnlyDisk } from '../../broker/runtime/disk/read-only-disk.ts';
+import { META_PROPERTIES_FILE } from '../../broker/storage/meta-properties.ts';
 import {
   describeIncompleteSnapshot,
   findShortFile,
   listFiles,
   MANIFEST_FILE,
   type SnapshotFile,
-} from '../broker/storage/saved-snapshot.ts';
-import { readMetaProperties } from '../broker/storage/storage-format.ts';
+} from '../../broker/storage/saved-snapshot.ts';
+import { readMetaProperties } from '../../broker/storage/storage-format.ts';
 import {
   manifestFile,
   readManifest,

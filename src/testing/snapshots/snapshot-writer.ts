@@ -2,9 +2,9 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, join, posix } from 'node:path';
-import { NamesByCase } from '../base/collections/names-by-case.ts';
-import { META_PROPERTIES_FILE } from '../broker/storage/meta-properties.ts';
-import { MANIFEST_FILE } from '../broker/storage/saved-snapshot.ts';
+import { NamesByCase } from '../../base/collections/names-by-case.ts';
+import { META_PROPERTIES_FILE } from '../../broker/storage/meta-properties.ts';
+import { MANIFEST_FILE } from '../../broker/storage/saved-snapshot.ts';
 import type { SavedFile } from './snapshot-manifest.ts';
 
 const GITIGNORE_FILE = '.gitignore';
