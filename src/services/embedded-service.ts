@@ -65,11 +65,9 @@ export type EmbeddedService<Settings> = HttpService & {
 };
 
 /**
- * Starts an HTTP service on its own port in the broker's process. If no Kafka listener is suitable for its callers, the
- * service refuses every request. Startup still succeeds in that case if there is a plaintext listener, for
- * compatibility with earlier releases.
+ * Starts an HTTP service on its own port in the broker's process.
  *
- * @throws UserError If the port is in use, or there is neither a suitable client listener nor a plaintext listener.
+ * @throws UserError If the port is in use, or no Kafka listener is suitable for the service's callers.
  */
 export async function startEmbeddedService<Settings>(
   { name, title, limits, settings, calls, intercept }: EmbeddedService<Settings>,
@@ -78,8 +76,9 @@ export async function startEmbeddedService<Settings>(
   const { logger, broker, otherHosts, certificate: local = null } = options;
   const { config } = broker;
   const clientListener = chooseClientListener(config, options.host, options.listener);
-  const listener = clientListener?.listener ?? findPlaintextListener(config);
-  if (listener === undefined) throw new UserError(NO_CLIENT_LISTENER);
+  if (clientListener === null)
+    throw new UserError(`the ${title} cannot start: ${NO_CLIENT_LISTENER}`);
+  const { listener } = clientListener;
   const isDowngrade = listener.securityProtocol.endsWith('SSL') && local === null;
   // What the listener encrypts must not cross the network in plain HTTP by default.
   const staysLocal = isDowngrade && !isLoopback(listener.host);
@@ -88,9 +87,7 @@ export async function startEmbeddedService<Settings>(
   const advertisedHost = config.advertisedListeners.findLast(
     ({ name }) => name === listener.name || name === DOCKER_LISTENER,
   )?.host;
-  const refusal = `the ${title} refuses every request: ${NO_CLIENT_LISTENER}`;
   const load = async (): Promise<HttpApp> => {
-    if (clientListener === null) return refusingApp(refusal);
     const endpoint = { host, port: server.port, advertisedHost, certificate, clientListener };
     const { ServiceWorker, HEAP_CONFIG } = await import('./worker/service-worker.ts');
     const worker = new ServiceWorker({
@@ -106,8 +103,7 @@ export async function startEmbeddedService<Settings>(
   };
   const address = { host, port: options.port, certificate };
   const server = await listenAsService(title, address, { ...limits, otherHosts }, load);
-  if (clientListener === null) logger.warn(refusal);
-  if (isDowngrade && clientListener?.authenticates && !isLoopback(host)) {
+  if (isDowngrade && clientListener.authenticates && !isLoopback(host)) {
     logger.warn(`the ${title} accepts passwords over plain HTTP: put a TLS proxy in front of it`);
   }
   const url = serviceUrl(host, server.port, local !== null);
@@ -134,14 +130,4 @@ export function ownConnection(
     return optionsOfUser(anonymous, login.name, login.password);
   };
   return { listener, clientOptions };
-}
-
-function refusingApp(message: string): HttpApp {
-  return {
-    routing: (_request, response) => {
-      response.writeHead(403, { 'content-type': 'application/json; charset=utf-8' });
-      response.end(JSON.stringify(errorBody(403, message)));
-    },
-    close: async () => {},
-  };
 }

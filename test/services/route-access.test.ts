@@ -2,12 +2,13 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { FastifyInstance } from 'fastify';
 import kafkajs from 'kafkajs';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { newLocalCertificate } from '../../src/platform/tls/local-certificate.ts';
 import { openRestApp } from '../../src/rest/rest-routes.ts';
 import { newRegistryApp } from '../../src/schema-registry/http/registry-app.ts';
 import type { RegistryPort } from '../../src/schema-registry/http/registry-port.ts';
 import { silentLogger } from '../schema-registry/registry-client.ts';
+import { launchWithApi } from '../testing/launch-with-api.ts';
 import { type AllServices, send, startAllServices } from './all-services.ts';
 import {
   ACLS,
@@ -199,16 +200,28 @@ const MUTUAL_TLS = {
   'ssl.truststore.certificates': TLS.ca,
 };
 
-it('the broker starts, and its HTTP services reject every caller, if all client listeners require a certificate', async () => {
-  const config = { ...twoListeners('SSL', 'PLAINTEXT'), ...MUTUAL_TLS };
-  await using services = await startAllServices({ ...config, 'super.users': 'User:ANONYMOUS' });
-  const { registry, rest, admin } = services.urls;
+const ONLY_CERTIFICATES = { ...twoListeners('SSL', 'PLAINTEXT'), ...MUTUAL_TLS };
+
+it.each([
+  ['schema registry', 'schemaRegistry'],
+  ['REST proxy', 'rest'],
+] as const)(
+  'the %s fails startup if all client listeners require a certificate',
+  async (title, kind) => {
+    const overrides = new Map(Object.entries(ONLY_CERTIFICATES));
+    await expect(launchWithApi({ overrides, services: [{ kind, port: 0 }] })).rejects.toThrow(
+      `the ${title} cannot start: no client listener accepts passwords or anonymous clients`,
+    );
+  },
+);
+
+it('the admin server starts beside such listeners, and serves no records', async () => {
+  const overrides = new Map(Object.entries(ONLY_CERTIFICATES));
+  const launch = await launchWithApi({ overrides, adminPort: 0 });
+  onTestFinished(() => launch.stop());
   const text = expect.stringContaining("cannot present its caller's certificate");
-  expect(await send(rest, 'GET /topics', basic('root'))).toEqual({ status: 403, text });
-  const registered = await send(registry, 'POST /subjects/a/versions', {}, SCHEMA);
-  expect(registered).toEqual({ status: 403, text });
-  expect(await send(admin, 'GET /testing/records/a')).toEqual({ status: 400, text });
-  expect(services.log.filter((line) => line.includes('refuses every request'))).toHaveLength(2);
+  const sent = await send(launch.addresses.adminUrl!, 'GET /testing/records/a');
+  expect(sent).toEqual({ status: 400, text });
 });
 
 it('fails startup if there is no plaintext listener either', async () => {

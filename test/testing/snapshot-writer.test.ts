@@ -77,7 +77,6 @@ it.each(['../notes.txt', 't-0/../../notes.txt', '..\\notes.txt', '..', '.', ''])
 );
 
 it.each([
-  [['meta.properties'], 'odradek-snapshot.json', '"takenAtMs": 7'],
   [['meta.properties', 'odradek-snapshot.json'], 'odradek-snapshot.json', 'sent'],
   [
     ['broker-1/meta.properties', 'broker-1/odradek-snapshot.json'],

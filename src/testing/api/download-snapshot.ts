@@ -1,7 +1,7 @@
 /** Saves a snapshot that a broker in another process holds. */
 import { UserError } from '../../base/user-error.ts';
-import { MANIFEST_FILE, type SnapshotFile } from '../../broker/storage/saved-snapshot.ts';
-import { manifestFile, type SavedFile } from '../snapshots/snapshot-manifest.ts';
+import type { SnapshotFile } from '../../broker/storage/saved-snapshot.ts';
+import type { SavedFile } from '../snapshots/snapshot-manifest.ts';
 import { writeSnapshot } from '../snapshots/snapshot-writer.ts';
 import type { TestingClient } from './testing-client.ts';
 
@@ -18,8 +18,7 @@ export async function downloadSnapshot(
   directory: string,
   signal?: AbortSignal,
 ): Promise<readonly SnapshotFile[]> {
-  const contents = await api.call('GET /testing/snapshots/:id', { id, signal });
-  const { files } = contents;
+  const { files } = await api.call('GET /testing/snapshots/:id', { id, signal });
   const saved = files.map(({ path, sizeBytes }): SavedFile => {
     if (!PATH.test(path))
       throw new UserError(`the snapshot contains an invalid file path: ${path}`);
@@ -30,8 +29,6 @@ export async function downloadSnapshot(
         api.download('GET /testing/snapshots/:id/files', { id, query: { path }, signal }),
     };
   });
-  // Brokers of earlier releases do not list the manifest among the files.
-  if (!files.some(({ path }) => path.endsWith(MANIFEST_FILE))) saved.push(manifestFile(contents));
   await writeSnapshot(directory, saved).catch((error: Error) => {
     throw error instanceof UserError ? error : new UserError(error.message);
   });
