@@ -148,8 +148,9 @@ it.each(SEARCH_TERMS)('a search of the manual finds "%s"', (term) => {
 
 it('the index, docs/README.md, links to every page', () => {
   const index = textOf('docs/README.md');
-  // docs/reference/api.md links to the page of each module.
-  const listed = pages.filter((page) => !/^(?:docs\/)?README|^docs\/reference\/api\//.test(page));
+  // docs/reference/api.md links to the page of each module, and Upgrading to the steps before 1.0.0.
+  const unlisted = /^(?:docs\/)?README|^docs\/reference\/api\/|upgrading-from-candidates/;
+  const listed = pages.filter((page) => !unlisted.test(page));
   const isLinked = (page: string) => index.includes(`](${posix.relative('docs', page)})`);
   expect(listed.filter((page) => !isLinked(page))).toEqual([]);
 });
@@ -169,7 +170,8 @@ it('the npm package has every page, and every file that a link in the package le
 });
 
 it("the users' pages describe the present, and name only commits that were measured", () => {
-  const history = /\b(?:earlier|earliest) (?:release|build)|\bcommit:? `?[0-9a-f]{7,}\b/i;
+  const history =
+    /\b(?:earlier|earliest) (?:release|build)|\bcommit:? `?[0-9a-f]{7,}\b|release candidate|\d-rc\.\d/i;
   // The upgrade pages are ordered by version, and only its commit identifies a build before 1.0.
   const forUsers = pages.filter((page) => !/^docs\/(internals\/|operating\/upgrading)/.test(page));
   // The benchmark page has a generated list of the commits that were measured.
