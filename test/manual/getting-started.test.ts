@@ -50,7 +50,8 @@ function writeProject(): void {
   const modules = join(directory, 'node_modules');
   mkdirSync(modules);
   symlinkSync(root, join(modules, 'odradek'), 'junction');
-  symlinkSync(join(root, 'node_modules', 'kafkajs'), join(modules, 'kafkajs'), 'junction');
+  for (const name of ['kafkajs', 'vitest'])
+    symlinkSync(join(root, 'node_modules', name), join(modules, name), 'junction');
   writeFileSync(join(directory, 'package.json'), '{ "type": "commonjs" }');
   const { code } = codeBlocksOf(TUTORIAL).find(({ language }) => language === 'js')!;
   writeFileSync(join(directory, 'first.test.mjs'), code);
@@ -148,12 +149,13 @@ it('the Node program of docs/connecting.md produces its record under odradek run
   expect(await run('npx odradek run -- node send-order.mjs', process.env)).toContain('one pizza');
 });
 
-describe('the first test of docs/testing/javascript.md', () => {
+describe('the samples of docs/testing/javascript.md', () => {
   const COMMAND = 'node --test --test-reporter=tap billing.test.js';
 
-  /** Writes the page's test, and the application that it describes. `billKey` is the expression for a bill's key. */
-  function writeBilling(billKey: string): void {
-    const { code } = codeBlocksOf('docs/testing/javascript.md')[0]!;
+  /** Writes the page's test for a runner, and the application that it describes. `billKey` is the expression for a bill's key. */
+  function writeBilling(runner: string, billKey: string): void {
+    const samples = codeBlocksOf('docs/testing/javascript.md');
+    const { code } = samples.find((it) => it.code.includes(`from '${runner}'`))!;
     const application = `
       import { Kafka, logLevel } from 'kafkajs';
       export async function startBilling(bootstrapServers) {
@@ -172,15 +174,21 @@ describe('the first test of docs/testing/javascript.md', () => {
     writeFileSync(join(directory, 'billing.test.js'), code);
   }
 
-  it('passes without a report', async () => {
-    writeBilling('message.key');
+  it('the test for Vitest passes', async () => {
+    writeBilling('vitest', 'message.key');
+    const lines = await run('node node_modules/vitest/vitest.mjs run billing', process.env);
+    expect(lines).toContainEqual(expect.stringMatching(/Tests +1 passed/));
+  });
+
+  it('the test for node --test passes without a report', async () => {
+    writeBilling('node:test', 'message.key');
     const lines = await run(COMMAND, process.env);
     expect(lines).toContain('# pass 1');
     expect(lines.filter((line) => line.includes('shop'))).toEqual([]);
   });
 
-  it("prints the report of the application's requests and exits, if its assertion fails", async () => {
-    writeBilling("'wrong'");
+  it("the test for node --test prints the report of the application's requests and exits, if its assertion fails", async () => {
+    writeBilling('node:test', "'wrong'");
     const lines = await run(COMMAND, process.env, 1);
     expect(lines).toContain('# fail 1');
     expect(lines).toContainEqual(expect.stringMatching(/shop.*Produce|Produce.*shop/));
