@@ -27,7 +27,7 @@ export function registryOption(): Option {
 function viewOption(fallback: string): Option {
   return new Option(
     '--view <view>',
-    `with --schema: Avro as people write it, or in its JSON encoding (default: ${fallback})`,
+    `with --schema: Avro's view: natural has plain values, encoded is Avro's JSON encoding (default: ${fallback})`,
   ).choices(['natural', 'encoded']);
 }
 

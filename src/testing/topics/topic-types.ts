@@ -27,8 +27,9 @@ export type TestSchema = {
   /** The full name of the Protobuf message type to write. Default: the first message of the schema. */
   readonly message?: string;
   /**
-   * How the value of a nullable Avro field is read: `'natural'` returns the plain value, and `'branches'` returns an
-   * object that names its type, as in `{ string: 'x' }`. Both forms can be written. Default: `'branches'`.
+   * How the value of a nullable Avro field is read: `'natural'` returns the natural view, as in `'x'`, and
+   * `'branches'` the encoded view, as in `{ string: 'x' }`. Other types are always read in the natural view. Both forms
+   * can be written. Default: `'branches'`.
    */
   readonly view?: 'natural' | 'branches';
 };
