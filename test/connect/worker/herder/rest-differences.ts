@@ -1,6 +1,6 @@
 /**
  * The complete list of recorded steps in which Odradek's worker deliberately differs from Apache Kafka 4.3.1, by the
- * step's number in rest-routes.jsonl.gz. docs/connect/rest-api.md describes each group.
+ * step's number in rest-routes.jsonl.gz. docs/reference/connect-differences.md describes each group.
  */
 
 /** The response has this status, and its message matches. */
