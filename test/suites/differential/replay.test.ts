@@ -57,7 +57,11 @@ describe('the list of accepted differences', () => {
   });
 
   it('is named in the manual, wherever an ordinary call reaches a difference', () => {
-    const manual = ['reference/compatibility.md', 'reference/kafka-versions.md', 'testing/kafka-versions.md']
+    const manual = [
+      'reference/compatibility.md',
+      'reference/kafka-versions.md',
+      'testing/kafka-versions.md',
+    ]
       .map((page) => readFileSync(new URL(`../../../docs/${page}`, import.meta.url), 'utf8'))
       .join()
       .replace(/\s+/g, ' ');
