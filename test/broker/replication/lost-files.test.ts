@@ -1,5 +1,5 @@
 /** What a replica does when it starts without part of a segment, its topic id or its whole directory. */
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { formatWithChecksum } from '../../../src/broker/log/checkpoints.ts';
 import type { Disk } from '../../../src/broker/log/disk.ts';
 import { offsetName } from '../../../src/broker/log/file-names.ts';
@@ -144,6 +144,59 @@ it.each([0, 30])('a kill after a roll and %i bytes of a queued write is no loss'
   sim.revive();
   expect(storedValues(sim)).toEqual(['a']);
   expect(causesOf(sim)).toEqual([]);
+});
+
+describe('a sound batch between a torn header and the first byte of another batch', () => {
+  /** Takes the three batches of one segment, and how many bytes of the last one the power loss leaves. */
+  function tear(disk: Disk, leftBytes: number, zeroesFirst = true): void {
+    const path = `/data/t-0/${offsetName(0)}.log`;
+    const bytes = Buffer.from(disk.readFile(path)!);
+    const batchBytes = bytes.length / VALUES.length;
+    if (zeroesFirst) bytes.fill(0, 0, batchBytes);
+    disk.writeFileAtomic(path, bytes.subarray(0, 2 * batchBytes + leftBytes), true);
+  }
+
+  function afterTear(leftBytes: number, zeroesFirst?: boolean): SimBroker {
+    const sim = new SimBroker();
+    const connection = sim.connect();
+    createSimTopic(sim, connection, 't');
+    for (const value of VALUES) produce(sim, connection, 't', 0, batchOf([value]));
+    sim.crash('process');
+    tear(sim.disk, leftBytes, zeroesFirst);
+    sim.revive();
+    return sim;
+  }
+
+  it("is reported, because it could as well be a record's value", () => {
+    const sim = afterTear(1);
+    expect(storedValues(sim)).toEqual([]);
+    expect(causesOf(sim)).toEqual(['recordsMissing']);
+    expect(sim.linesWith('ends at offset 0, although it had reached 2')).toHaveLength(1);
+  });
+
+  it.each([0, 2])('is kept if %i bytes follow instead', (leftBytes) => {
+    expect(storedValues(afterTear(leftBytes))).toEqual(['b']);
+  });
+
+  it('is kept without a finding if no header is torn', () => {
+    const sim = afterTear(1, false);
+    expect(storedValues(sim)).toEqual(['a', 'b']);
+    expect(causesOf(sim)).toEqual([]);
+  });
+
+  it('is copied by a follower without a finding', () => {
+    const cluster = new SimCluster().start();
+    fill(cluster, [1, 2, 3], []);
+    for (const value of VALUES)
+      requestNode(cluster, 1, 'Produce', PRODUCE_BY_NAME, produceRequest('t', 0, batchOf([value])));
+    const { sim } = cluster.node(2);
+    cluster.kill(2);
+    tear(sim.disk, 1);
+    cluster.restart(2);
+    waitForIsr(cluster, 3);
+    expect(storedValues(sim)).toEqual(VALUES);
+    expect(causesOf(sim)).toEqual([]);
+  });
 });
 
 it('a follower copies its torn last segments without a finding', () => {

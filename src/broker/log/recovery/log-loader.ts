@@ -372,6 +372,7 @@ class LogLoader {
     for (const gap of result.assumed) this.missing.note('expected', gap);
     for (const { startOffset, verdict, ...hole } of kind === 'partition' ? removed : []) {
       if (verdict === 'end' && hole.bytes === 'other') this.missing.noteDamagedEnd();
+      if (verdict === 'end') this.missing.noteTornEnd(recovery.scan.ambiguousEndOffset);
       const gap = { startOffset, endOffset: verdict === 'end' ? endOffset : hole.endOffset };
       if (startOffset < gap.endOffset && gap.endOffset < Infinity) this.missing.note('lost', gap);
     }

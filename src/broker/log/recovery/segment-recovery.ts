@@ -62,9 +62,9 @@ export type RecoveredSegment = {
 export class SegmentRecovery {
   readonly segment: Segment;
   readonly request: RecoveryRequest;
+  readonly scan: SegmentScan;
   private readonly store: LogStore;
   private readonly append: ProducerAppend = new ProducerAppend();
-  private readonly scan: SegmentScan;
   /** One entry for each damaged hole before the first removed one (`SegmentSoundness.setDamage`). */
   private readonly undecidedOffsets: number[] = [];
   private previousEpoch = -1;

@@ -55,6 +55,8 @@ export class SegmentScan {
   readonly order: BatchOrder;
   /** The position of the next batch to check. */
   positionBytes = 0;
+  /** The end offset of rejected batches that may be the log's last ones, or else a record's value. Otherwise 0. */
+  ambiguousEndOffset = 0;
   private readonly bounds: SegmentBounds;
   private readonly window: FileWindow;
   private readonly visit: BatchVisitor;
@@ -446,9 +448,10 @@ export class SegmentScan {
     for (let positionBytes = startBytes; positionBytes < startBytes + CHAIN_BYTES; ) {
       if (!(yield* window.load(positionBytes, HEADER_SIZE_BYTES))) {
         // A batch inside a record's value is followed by the record's header count, which is one byte.
-        // A real one is followed by nothing, or by a torn header, whose base offset begins with two zeros.
+        // A real one is followed by nothing, or by a torn header, whose base offset begins with two zeros. A single zero fits both.
         if (positionBytes >= window.sizeBytes) return -1;
         const left = yield* this.bytesAt(positionBytes, window.sizeBytes - positionBytes);
+        if (left.length === 1 && left[0] === 0) this.ambiguousEndOffset = nextOffset;
         const isTorn = left.length >= LOG_OVERHEAD_BYTES || (left[0] === 0 && left[1] === 0);
         return isTorn ? -1 : positionBytes;
       }

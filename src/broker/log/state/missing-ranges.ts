@@ -53,7 +53,7 @@ export class MissingRanges {
   readonly formerEndOffset: number = 0;
   /** Whether startup has removed bytes from the end of the log that a power loss does not explain. */
   readonly hadDamagedEnd: boolean = false;
-  /** The base offset of the last segment, if startup has dropped torn segments after a lost range. Otherwise 0. */
+  /** The offset that the log had reached, if startup has dropped torn segments or batches after lost ones. Otherwise 0. */
   readonly tornEndOffset: number = 0;
   /** Whether the last attempt to repair the damage has found no good copy. */
   readonly hasRepairFailed: boolean = false;
@@ -164,7 +164,7 @@ export class MissingRanges {
 
   noteTornEnd(offset: number): void {
     assert(this.isLoading, 'only startup drops torn segments');
-    this.own.tornEndOffset = offset;
+    this.own.tornEndOffset = Math.max(this.tornEndOffset, offset);
   }
 
   /** Stores the gaps of the loaded log, because a later startup may not recover these segments. */
