@@ -166,6 +166,7 @@ export class NodeParts implements NodeView {
   readonly intactReplicas: IntactReplicas;
   readonly isNewToCluster: boolean;
   readonly hasStartedBlank: boolean;
+  readonly mayHaveLostWrites: boolean;
   private readonly cleanBrokerEpoch: number;
   readonly access: Access;
   readonly authenticator: Authenticator;
@@ -223,6 +224,7 @@ export class NodeParts implements NodeView {
     const { metadataLog, quorumOptions } = node;
     this.isNewToCluster = metadataLog.logEndOffset === 0;
     const hasRun = node.cleanBrokerEpoch >= 0 || intactEpochs.length > 0;
+    this.mayHaveLostWrites = !hasRun;
     this.hasStartedBlank =
       !config.isStandalone && !hasRun && [...logs.logs()].every((it) => it.isMetadataLog);
     this.quorum = new QuorumHost(this, disk, metadataLog, quorumOptions, ports, prng.split());

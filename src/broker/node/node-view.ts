@@ -16,6 +16,8 @@ export interface NodeView {
   readonly isNewToCluster: boolean;
   /** Whether this member of a cluster has started on log directories without a partition or a sign of an earlier run. */
   readonly hasStartedBlank: boolean;
+  /** Whether the last run may have ended in a power failure, rather than in a graceful shutdown or a kill. */
+  readonly mayHaveLostWrites: boolean;
   /**
    * Which of this broker's runs has left the log directories, by the epoch in their clean shutdown marker. A copy of a
    * stopped broker is from the `last` run, and a backup from an `earlier` one. Valid once the image has the registration.

@@ -1,5 +1,6 @@
 /** Appends the markers that replace lost ones, and reports each transaction that may not have kept its outcome. */
 import { ErrorCode } from '../../../protocol/error-codes.ts';
+import type { TransactionRange } from '../../core/transaction/marker-receipts.ts';
 import type { Resolution } from '../../core/transaction/resolve-transaction.ts';
 import type { NodeView } from '../../node/node-view.ts';
 import type { LossReports } from '../../replication/loss-reports.ts';
@@ -101,6 +102,21 @@ export class LostMarkers {
       'earlier transaction. Its coordinator has lost records, or a clock was wrong. Compare this outcome with the ' +
       `application's: see "Lost transaction markers" in docs/internals/recovery.md.`;
     this.reports.push({ partition, markerOffset, leaderEpoch, sentence });
+  }
+
+  /** Reports an open transaction that continues, although it may have ended before this broker crashed. */
+  reportAmbiguous(partition: Partition, producerId: number, range: TransactionRange): void {
+    const sentence =
+      `The crash of broker ${this.node.nodeId} may have removed the transaction marker of producer ${producerId} after offsets ` +
+      `${range.firstOffset} to ${range.lastOffset} of ${partition.topic}-${partition.partitionIndex}, and its coordinator has too many ` +
+      "producers to tell. These records take the outcome of their producer's next marker. Compare it with the application's: " +
+      'see "Lost transaction markers" in docs/internals/recovery.md.';
+    this.losses.raise(
+      partition,
+      `transaction ${range.firstOffset}`,
+      'transactionInDoubt',
+      sentence,
+    );
   }
 
   /** Raises the reports whose markers are committed, and drops those whose markers were truncated. */

@@ -15,6 +15,7 @@ import type { LookupSubject, ShardFacts } from '../../core/transaction/producer-
 import {
   type CoordinatorFacts,
   hasEndedBefore,
+  isAmbiguous,
   type Resolution,
   resolveTransaction,
 } from '../../core/transaction/resolve-transaction.ts';
@@ -70,6 +71,8 @@ export class TransactionResolver {
   /** By partition and producer id. */
   private readonly suspects: Map<Partition, Map<number, Suspect>> = new Map();
   private readonly seenEpochs: WeakMap<Partition, number> = new WeakMap();
+  /** The end offsets at startup of the logs that may have lost a marker since the last run. */
+  private readonly recoveredEnds: WeakMap<Partition, number> = new WeakMap();
   private hasStarted = false;
   private retryMs: number = RETRY_MS_MIN;
   private checkedAtMs: number = -Infinity;
@@ -86,6 +89,11 @@ export class TransactionResolver {
     const changed = this.hasStarted
       ? delta.changedPartitions.map((it) => partitions.findById(it.topicId, it.partitionIndex))
       : partitions.values();
+    if (!this.hasStarted && this.node.mayHaveLostWrites) {
+      for (const it of partitions.values())
+        if (it.log !== null && it.log.producers.firstUndecidedOffset >= 0)
+          this.recoveredEnds.set(it, it.log.logEndOffset);
+    }
     this.hasStarted = true;
     let hasNewCoordinator = false;
     for (const partition of changed) {
@@ -252,6 +260,9 @@ export class TransactionResolver {
     const range = openRangeOf(suspect.partition.log!, entry);
     const open = { producerEpoch, previous, currentLeaderEpoch: suspect.leaderEpoch, ...range };
     const resolution = resolveTransaction(open, facts);
+    const mayLackMarker = range.lastOffset < (this.recoveredEnds.get(suspect.partition) ?? 0);
+    if (mayLackMarker && !isEnding(resolution) && isAmbiguous(facts))
+      this.ports.markers.reportAmbiguous(suspect.partition, suspect.producerId, range);
     if (resolution === 'awaitAbort' && suspect.resolution !== resolution)
       suspect.sinceMs = this.node.nowMs;
     suspect.resolution = resolution;

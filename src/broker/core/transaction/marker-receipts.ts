@@ -26,6 +26,14 @@ export type TransactionRange = {
 /** If the marker has found no open transaction, the range is the marker itself. */
 export type MarkerReceipt = ProducerPartition & TransactionRange & { readonly isCommit: boolean };
 
+/** Stands for a receipt that may have been displaced. It precedes every record, so it decides no transaction. */
+export const DISPLACED = {
+  firstOffset: -1,
+  lastOffset: -1,
+  leaderEpoch: -1,
+  isCommit: false,
+} as const;
+
 export const RECEIPT_BYTES = 49;
 /** A shard remembers at least this many recent receipts, and at most twice as many. */
 export const GENERATION_SIZE = 5000;
@@ -45,6 +53,11 @@ export class MarkerReceipts {
   private newer: Generation = new Map();
   private older: Generation | null = null;
   private newerCount = 0;
+
+  /** Whether the shard has had enough receipts to drop some, either from memory or by compaction. */
+  get mayHaveDisplaced(): boolean {
+    return this.older !== null;
+  }
 
   /** Takes the receipts of one completion. */
   add(transactionalId: string, receipts: readonly MarkerReceipt[]): void {

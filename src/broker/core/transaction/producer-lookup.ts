@@ -9,6 +9,7 @@ import { ProtocolError } from '../../../protocol/protocol-error.ts';
 import { WireReader } from '../../../protocol/wire-reader.ts';
 import { WireWriter } from '../../../protocol/wire-writer.ts';
 import {
+  DISPLACED,
   decodeReceipts,
   encodeReceipts,
   type MarkerReceipts,
@@ -45,7 +46,9 @@ export function lookUpProducers(
   for (const [position, subject] of subjects.entries()) {
     const id = ids.get(subject.producerId);
     const latest = id === undefined ? null : latestOf(id, metadataById.get(id)!, subject, receipts);
-    const receipt = receipts.find(subject, id) ?? null;
+    const receipt =
+      receipts.find(subject, id) ??
+      (latest !== null && receipts.mayHaveDisplaced ? { ...subject, ...DISPLACED } : null);
     if (latest !== null || receipt !== null) facts.set(position, { latest, receipt });
   }
   return { index, leaderEpoch, facts };

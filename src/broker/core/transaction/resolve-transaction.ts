@@ -6,7 +6,7 @@
  * before its first record, and completes a transaction after its last marker, so it then has the transaction unless one of
  * the two logs has lost its end.
  */
-import type { MarkerReceipt, TransactionRange } from './marker-receipts.ts';
+import { DISPLACED, type MarkerReceipt, type TransactionRange } from './marker-receipts.ts';
 import { TransactionStatus } from './transaction-hard.ts';
 
 export type OpenTransaction = TransactionRange & {
@@ -74,6 +74,11 @@ export function resolveTransaction(open: OpenTransaction, facts: CoordinatorFact
     default:
       return 'abortInDoubt';
   }
+}
+
+/** Returns whether a transaction whose marker is lost would pass for the producer's latest one. */
+export function isAmbiguous({ latest, receipt }: CoordinatorFacts): boolean {
+  return latest?.bumpsEpoch === false && receipt?.lastOffset === DISPLACED.lastOffset;
 }
 
 /** Returns whether all records of the transaction were appended before the marker of the receipt. */

@@ -178,8 +178,17 @@ export class Bench {
   }
 
   /** Kills a node, and removes this number of batches from the end of each topic's first segment. */
-  crash(nodeId: number, lost: Readonly<Record<string, number>> = {}): void {
-    this.cluster.kill(nodeId);
+  crash(
+    nodeId: number,
+    lost: Readonly<Record<string, number>> = {},
+    kind: 'process' | 'power' = 'process',
+  ): void {
+    if (kind === 'power') {
+      const { log } = this;
+      log.requestFlush();
+      this.cluster.runUntil(() => log.flushedEndOffset === log.logEndOffset, 'a flush');
+    }
+    this.cluster.kill(nodeId, kind);
     const { disk } = this.cluster.node(nodeId).sim;
     for (const [topic, count] of Object.entries(lost)) {
       const path = `/data/${topic}-0/${offsetName(0)}.log`;
