@@ -42,7 +42,7 @@ import type { Partition } from './partition.ts';
 import type { PartitionTable } from './partition-table.ts';
 import type { ProduceFetchPurgatory } from './produce-fetch-purgatory.ts';
 import { FreshCopies } from './repair/fresh-copies.ts';
-import type { MissingRecords } from './repair/missing-records.ts';
+import { gapAction, type MissingRecords } from './repair/missing-records.ts';
 
 /** The results of ListOffsets that let a gap repair begin. Unlike Fetch, it needs Describe on the topic. */
 const SERVING_LEADER_CODES: readonly number[] = [
@@ -253,7 +253,9 @@ export class FollowerFetcher {
     const { log } = partition;
     if (answer === undefined || log === null) {
       this.backOff(following);
-    } else if (hasGap(partition) && SERVING_LEADER_CODES.includes(answer.errorCode)) {
+    } else if (
+      gapAction(partition, SERVING_LEADER_CODES.includes(answer.errorCode)) === 'setAside'
+    ) {
       this.missing.truncateToGap(partition, log);
     } else if (answer.errorCode !== ErrorCode.NONE) {
       this.step(following, log, onLeaderError(answer.errorCode), null);
@@ -407,9 +409,9 @@ export class FollowerFetcher {
     if (this.isThrottled(following)) {
       following.notBeforeMs = Math.max(following.notBeforeMs, nowMs + this.backoffMs);
     }
-    // A log with an offset gap must not be fetched. The range request only shows that the leader is serving.
+    // For a log with an offset gap, the range request only shows that the leader is serving.
     const isDue = !following.isRepositioning && following.notBeforeMs <= nowMs;
-    if (isDue && hasGap(following.partition)) this.askRange(following, null);
+    if (isDue && gapAction(following.partition, false) === 'wait') this.askRange(following, null);
     const { partition, notBeforeMs, isRepositioning, delay } = following;
     const log = this.copies.targetOf(following);
     const isDelayed = notBeforeMs > nowMs;
@@ -497,10 +499,7 @@ export class FollowerFetcher {
         }
         return;
       case 'truncate':
-        this.copies.beforeTruncation(log, step.endOffset);
-        if (step.endOffset < log.logEndOffset)
-          this.truncations.begin(following, log, step.endOffset);
-        else log.truncateTo(step.endOffset, node.wallMs);
+        this.truncations.begin(following, log, step.endOffset);
         return;
       case 'askRange':
         this.askRange(following, null);
@@ -591,8 +590,4 @@ export class FollowerFetcher {
     if (this.requests.requestOffsetRange(following, startOffset)) following.isRepositioning = true;
     else this.backOff(following);
   }
-}
-
-function hasGap({ log }: Partition): boolean {
-  return log !== null && !log.isOffline && log.gapStartOffset >= 0;
 }

@@ -1,10 +1,9 @@
 /**
- * Runs the truncations of this broker's followers. Each sets aside what it removes, whatever the high watermark says:
- * a follower learns of it one fetch late, and restarts from a checkpoint.
- *
- * The exception is a former leader under its direct successor, as after a controlled shutdown or a preferred election. It knows
- * what it has committed and acknowledged, and the successor cannot have committed records that it lacks.
+ * Runs the truncations of this broker's followers. Each sets aside what it removes, whatever the high watermark says, unless a
+ * former leader knows that no client was told of the records.
  */
+import type { PeerAnswer } from '../core/replica/peer-answer.ts';
+import { actionFor } from '../core/replica/repair-table.ts';
 import type { Log } from '../log/log.ts';
 import type { LogStore } from '../log/state/log-store.ts';
 import { runBlocking } from '../log/tasks/task.ts';
@@ -18,6 +17,8 @@ import { SetAsideRecords } from './set-aside-records.ts';
 
 /** Copying a megabyte takes about a millisecond. */
 const COPIED_BYTES_PER_TICK_MAX = 4 * 1024 * 1024;
+
+const CUTS = ['cleanedCut', 'committedCut'] as const;
 
 export class FollowerTruncations {
   readonly setAside: SetAsideRecords;
@@ -39,14 +40,29 @@ export class FollowerTruncations {
 
   /** Starts to truncate the log to `offset`. The partition must not be fetched while `isRunning` returns true. */
   begin({ partition, leaderEpoch }: FollowedPartition, log: Log, offset: number): void {
-    // A leader never loses records of its own epoch or a later one, unless its state was rolled back.
-    const isCommitted =
-      Math.max(offset, log.logStartOffset) < log.highWatermark ||
-      log.epochForOffset(log.logEndOffset - 1) >= leaderEpoch;
-    const truncation = this.prepare(log, offset, isCommitted);
+    const answer: PeerAnswer = {
+      kind: 'divergence',
+      endOffset: offset,
+      lacksOwnEpoch: log.epochForOffset(log.logEndOffset - 1) >= leaderEpoch,
+      isSuccessor: leaderEpoch === partition.ledEpoch + 1,
+    };
+    if (CUTS.some((fault) => actionFor(fault, log, 'follower', answer) === 'mark')) {
+      // The truncated log does not show what it has lost, so it is marked durably first.
+      log.attempt('writing to', () => {
+        // If this replica has to lead, a follower with the older record must not keep it.
+        log.missing.tombstones.extendTo(offset);
+        log.missing.setNeedsCopy(true);
+      });
+    }
+    if (offset >= log.logEndOffset) {
+      log.truncateTo(offset, this.node.wallMs);
+      return;
+    }
+    const action = actionFor('divergence', log, 'follower', answer);
+    const truncation = this.prepare(log, offset, action === 'report');
     // The replica may be elected before its next fetch. With a shorter log, it would make the others truncate committed records.
     truncation.keepsDamage = true;
-    if (!isCommitted && leaderEpoch === partition.ledEpoch + 1)
+    if (action === 'truncate')
       truncation.unacknowledgedOffset = Math.max(partition.awaitsCommitOffset, log.highWatermark);
     const lane = this.store.runner.newLane(this.share).add(truncation.run(), truncation.scope);
     this.running.set(partition, { truncation, lane });

@@ -4,6 +4,9 @@
  */
 import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import type { PartitionImage } from '../core/metadata/image.ts';
+import type { Fault } from '../core/replica/faults.ts';
+import { HAS, LACKS, NO_PEER, PENDING } from '../core/replica/peer-answer.ts';
+import { actionFor, type Role } from '../core/replica/repair-table.ts';
 import type { Cause } from '../core/why/explanation.ts';
 import { formatCount } from '../core/why/formatting.ts';
 import type { Log } from '../log/log.ts';
@@ -91,7 +94,7 @@ export class LossReports {
       missing.noteFormerEnd(formerEndOffset);
       this.suspicions.set(partition, { ...loss, topicId: partition.topicId, leaderEpoch });
     }
-    if (partition.replicaCount === 1) this.reportOnlyReplica(partition);
+    if (log !== null) this.checkLength(partition, log);
   }
 
   /** Returns the losses that the next startup must know (`storage/short-logs.ts`), or null if the stored ones will do. */
@@ -167,8 +170,9 @@ export class LossReports {
       const isLost = node.hasStartedBlank
         ? image.leaderEpoch > 0 || image.leader !== node.nodeId
         : isDirectoryReplaced(node, image);
-      if (isLost) this.markRecreated(partition);
-      if (isLost && isOnlyReplica) this.reportOnlyReplica(partition);
+      if (!isLost) return;
+      this.markRecreated(partition);
+      this.checkLength(partition, log);
     } else if (isFormerLog(node, image, log)) {
       const sentence =
         `Broker ${node.nodeId} serves ${log.topic}-${log.partition} from its former log directory ${log.logDirectory.path} ` +
@@ -186,7 +190,7 @@ export class LossReports {
   /** Reports a log that has lost its end, if the replica leads with it, or has caught up without getting it back. */
   onInSync(partition: Partition, log: Log): void {
     if (log.gapStartOffset < 0) this.checkGapEnds(partition, log);
-    if (partition.leaderId === this.node.nodeId) this.checkLength(partition, log);
+    if (partition.leaderId === this.node.nodeId) this.checkLength(partition, log, 'leader');
     this.checkReturned(partition, log);
     this.recreated.delete(partition);
     if (!this.shortLeaders.has(partition)) this.resolve(partition);
@@ -205,9 +209,9 @@ export class LossReports {
       // Compaction can remove the first batches of an epoch, which then begins later in this log than in the leader's.
       const end = log.epochs.endOffsetFor(leaderEpoch, log.logEndOffset);
       const hasEpoch = log.epochs.list().some((it) => it.leaderEpoch === leaderEpoch);
-      if (hasEpoch && offset < end.endOffset) continue;
+      if (!isUnreturned(log, hasEpoch && offset < end.endOffset)) continue;
       const mayBeCompacted =
-        log.config.cleanupCompact &&
+        log.compaction === 'policy' &&
         log.epochForOffset(offset) < leaderEpoch &&
         log.missing.expected.some((it) => it.startOffset <= offset && offset < it.endOffset);
       const sentence =
@@ -219,16 +223,13 @@ export class LossReports {
     }
   }
 
-  /** Does not wait for the election, because a restart before it would find new checkpoints and a new directory id. */
-  private reportOnlyReplica(partition: Partition): void {
-    const { log } = partition;
-    if (log !== null && !log.config.remoteStorageEnable) this.checkLength(partition, log);
-  }
-
-  private checkLength(partition: Partition, log: Log): void {
+  /** A replica that startup has loaded counts as a follower until it takes the leadership. */
+  private checkLength(partition: Partition, log: Log, role: Role = 'follower'): void {
+    const peers = partition.replicaCount === 1 ? NO_PEER : PENDING;
+    const isLost = (fault: Fault): boolean => actionFor(fault, log, role, peers) === 'report';
     const { topic, partitionIndex } = partition;
     const { nodeId } = this.node;
-    if (this.recreated.has(partition) && log.logEndOffset === 0) {
+    if (this.recreated.has(partition) && isLost('lostLog')) {
       const sentence =
         `Broker ${nodeId} leads ${topic}-${partitionIndex} with an empty log, because the log directory of its replica was ` +
         'replaced or emptied. Any records that it had are missing, and the offsets from 0 on are assigned again: see ' +
@@ -236,7 +237,7 @@ export class LossReports {
       this.shortLeaders.set(partition, sentence);
     }
     const { formerEndOffset } = log.missing;
-    if (log.logEndOffset >= formerEndOffset) return;
+    if (!isLost('shortEnd')) return;
     const sentence =
       `Broker ${nodeId} leads ${topic}-${partitionIndex} with a log that ends at offset ${log.logEndOffset}, although it had ` +
       `reached ${formerEndOffset} before the restart. A power loss or a missing file has removed records, and their offsets ` +
@@ -254,7 +255,8 @@ export class LossReports {
     if (last === undefined || partition.leaderId === nodeId) return;
     const [offset, leaderEpoch] = [last.highWatermark - 1, last.leaderEpoch];
     if (leaderEpoch === partition.leaderEpoch || offset < log.logStartOffset) return;
-    if (offset < log.logEndOffset && log.epochForOffset(offset) <= leaderEpoch) return;
+    if (!isUnreturned(log, offset < log.logEndOffset && log.epochForOffset(offset) <= leaderEpoch))
+      return;
     this.reportShortLog(
       partition,
       `Broker ${nodeId} had committed records of ${log.topic}-${log.partition} up to offset ${offset} before the restart, ` +
@@ -317,6 +319,10 @@ export class LossReports {
       this.reports.delete(key);
     }
   }
+}
+
+function isUnreturned(log: Log, hasLastRecord: boolean): boolean {
+  return actionFor('unreturned', log, 'follower', hasLastRecord ? HAS : LACKS) === 'report';
 }
 
 function describeOffsets({ logStartOffset, logEndOffset }: Log): string {

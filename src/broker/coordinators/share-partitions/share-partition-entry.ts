@@ -17,6 +17,7 @@ import type { ShareStateResult } from '../../core/share-state/share-state-coordi
 import { NO_START_OFFSET } from '../../core/share-state/share-state-hard.ts';
 import type { StateBatch } from '../../core/share-state/state-batches.ts';
 import type { Log } from '../../log/log.ts';
+import { mayBeCompacted } from '../../log/state/compaction-history.ts';
 import type { Partition } from '../../replication/partition.ts';
 import type { ShareStateCall } from '../share-state/share-state-client.ts';
 import type { ShareGroupSettings } from './share-config.ts';
@@ -160,8 +161,7 @@ function commonEndOf(log: Log, reached: ReachedEpoch): number {
   const { leaderEpoch, endOffset } = log.epochs.endOffsetFor(reached.leaderEpoch, log.logEndOffset);
   if (endOffset < 0) return Infinity;
   // A replica also lacks an epoch if compaction had removed all its records before the replica copied the log.
-  const isLost =
-    leaderEpoch < reached.leaderEpoch && !log.missing.mayBeCompacted(log, reached.startOffset);
+  const isLost = leaderEpoch < reached.leaderEpoch && !mayBeCompacted(log, reached.startOffset);
   return isLost ? Math.min(endOffset, reached.startOffset) : endOffset;
 }
 

@@ -1,10 +1,11 @@
 /**
  * What a leader tells a follower about each compacted log from which it returns records. A tagged field of the Fetch response
- * carries the facts. Apache Kafka and earlier releases skip that field and do not send it, so its absence proves nothing.
+ * carries the facts. Apache Kafka skips that field and does not send it, so its absence proves nothing.
  */
 import type { Uuid } from '../../../base/uuid.ts';
 import { WireReader } from '../../../protocol/wire-reader.ts';
 import { WireWriter } from '../../../protocol/wire-writer.ts';
+import type { LogEvidence } from './log-evidence.ts';
 
 export type CompactionFacts = {
   readonly topicId: Uuid;
@@ -19,8 +20,17 @@ export type CompactionFacts = {
 
 const COUNT_BYTES = 4;
 const ENTRY_BYTES = 36;
-/** The values of `supersedingEndOffset` follow all entries, where earlier releases ignore them. */
+/** The values of `supersedingEndOffset` follow all entries. A field may end before them. */
 const OFFSET_BYTES = 8;
+
+/** Without the policy `compact`, a follower copies the log only if this offset lies beyond its own log. */
+export function statedSupersedingEnd(log: LogEvidence): number {
+  const { compaction, supersedingEndOffset, missing, logEndOffset } = log;
+  if (compaction === 'policy') return supersedingEndOffset;
+  // Accepted gaps and repaired segments must not make a follower copy the log.
+  if (compaction === 'gaps') return 0;
+  return Math.max(supersedingEndOffset, Math.min(missing.tombstones.endOffset, logEndOffset));
+}
 
 export function encodeCompactionFacts(entries: readonly CompactionFacts[]): Buffer {
   const w = new WireWriter(COUNT_BYTES + entries.length * (ENTRY_BYTES + OFFSET_BYTES));

@@ -16,8 +16,8 @@ import type { RequestContext } from '../../connections/request-context.ts';
 import {
   type CompactionFacts,
   encodeCompactionFacts,
+  statedSupersedingEnd,
 } from '../../core/replica/compaction-facts.ts';
-import type { Log } from '../../log/log.ts';
 import { nodeEndpoints } from '../../node/metadata-view.ts';
 import type { FetchPartition } from '../../replication/fetch-item.ts';
 import type { FetchPlan } from '../../replication/fetch-plan.ts';
@@ -109,7 +109,7 @@ function addCompactionFacts(
     if ((answers[i]?.records ?? NO_RECORDS) === NO_RECORDS) continue;
     const { partition, fetchOffset } = items[i]!;
     const log = partition?.log;
-    if (!log?.missing.hasCompactionFacts(log)) continue;
+    if (!log || log.compaction === 'never') continue;
     const removedEndOffset = log.missing.tombstones.endOffset;
     const sizeBytes = fetchOffset < removedEndOffset ? log.sizeBytes : -1;
     entries.push({
@@ -121,15 +121,6 @@ function addCompactionFacts(
     });
   }
   if (entries.length > 0) response.extension = encodeCompactionFacts(entries);
-}
-
-/** Without the policy `compact`, a follower copies the log only if this offset lies beyond its own log. */
-function statedSupersedingEnd(log: Log): number {
-  if (log.config.cleanupCompact) return log.supersedingEndOffset;
-  const { tombstones } = log.missing;
-  // A log that was never compacted can have gaps and repaired segments, which must not make a follower copy it.
-  if (log.cleanedEndOffset <= 0 && !tombstones.isStored) return 0;
-  return Math.max(log.supersedingEndOffset, Math.min(tombstones.endOffset, log.logEndOffset));
 }
 
 function noteDelivered(

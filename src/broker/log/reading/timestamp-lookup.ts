@@ -32,6 +32,7 @@ import { isMaxTimestampRight, isTimeEntryRight, mayHaveLostTimes } from '../segm
 import type { Segment } from '../segments/segment.ts';
 import { endOffsetOf } from '../soundness/segment-check.ts';
 import { verifySegmentSync } from '../soundness/verify-segment.ts';
+import { mayBeCompacted } from '../state/compaction-history.ts';
 import type { LogState } from '../state/log-state.ts';
 
 export type FoundOffset = {
@@ -342,8 +343,7 @@ class BatchScan {
     const isNext = known < 0 || baseOffset(this.buffer, at) === known;
     this.expectedOffset = lastOffset(this.buffer, at) + 1;
     if (isNext || soundness.hasCheckedGaps) return sizeBytes;
-    if (baseOffset(this.buffer, at) < known || !log.missing.mayBeCompacted(log, known))
-      throw suspicion();
+    if (baseOffset(this.buffer, at) < known || !mayBeCompacted(log, known)) throw suspicion();
     // Compaction explains the gap, unless the batch overlaps what follows it.
     const isLast = endBytes === segment.writtenBytes;
     if (!isLast && !load(sizeBytes + HEADER_SIZE_BYTES)) return -1;

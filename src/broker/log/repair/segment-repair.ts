@@ -32,6 +32,7 @@ import {
   type SegmentReport,
 } from '../soundness/segment-check.ts';
 import { applyReport } from '../soundness/verify-segment.ts';
+import { compactedEndOffset, mayBeCompacted } from '../state/compaction-history.ts';
 import { flushOf, type Task } from '../tasks/task.ts';
 import { reloadProducers } from '../truncation/log-truncation.ts';
 import { deleteSegment } from '../writing/log-deletion.ts';
@@ -151,7 +152,7 @@ export class SegmentRepair {
   private *replaceRange(copy: Segment, range: Hole): Task<boolean> {
     const { log, segment } = this;
     const { startBytes, endBytes, startOffset, endOffset } = range;
-    const allowsGaps = segment.soundness.hasGaps || log.missing.mayBeCompacted(log, startOffset);
+    const allowsGaps = segment.soundness.hasGaps || mayBeCompacted(log, startOffset);
     // One empty segment can stand for many removed ones.
     const bytesMax = segment.sizeBytes === 0 ? log.config.segmentBytes : Infinity;
     const fetch = new RangeFetch(log, startOffset, endOffset, allowsGaps, bytesMax);
@@ -329,7 +330,7 @@ export class SegmentRepair {
     const { log } = this;
     const last = log.segments.all.findLast(({ soundness }) => soundness.hasGaps);
     const copiedEndOffset = last === undefined ? 0 : endOffsetOf(log, last);
-    return Math.max(log.missing.compactedEndOffset(log), copiedEndOffset);
+    return Math.max(compactedEndOffset(log), copiedEndOffset);
   }
 
   private compactedSegments(): Segment[] {

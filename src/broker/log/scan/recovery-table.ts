@@ -5,7 +5,7 @@
  * Exactly one row matches each combination of facts, so their order does not matter. To add a rule, narrow the row that
  * covers the case today, and add a row. `recovery-table.test.ts` names any combination with no row or with two.
  */
-import { assert } from '../../../base/assert.ts';
+import { type Cell, findRow } from '../../../base/collections/decision-table.ts';
 
 /** The values of each fact. */
 export const FACTS = {
@@ -51,15 +51,14 @@ export type HoleFacts = { readonly [Fact in keyof typeof FACTS]: (typeof FACTS)[
  */
 export type Verdict = 'harmless' | 'assumed' | 'lost' | 'damaged' | 'end' | 'unsupported';
 
-type Cell<Fact extends keyof HoleFacts> = '*' | HoleFacts[Fact] | readonly HoleFacts[Fact][];
 type Row = readonly [
-  Cell<'log'>,
-  Cell<'bytes'>,
-  Cell<'end'>,
-  Cell<'flushed'>,
-  Cell<'excuse'>,
-  Cell<'indexed'>,
-  Cell<'writer'>,
+  Cell<HoleFacts['log']>,
+  Cell<HoleFacts['bytes']>,
+  Cell<HoleFacts['end']>,
+  Cell<HoleFacts['flushed']>,
+  Cell<HoleFacts['excuse']>,
+  Cell<HoleFacts['indexed']>,
+  Cell<HoleFacts['writer']>,
   Verdict,
 ];
 
@@ -121,14 +120,6 @@ export const RECOVERY_TABLE: readonly Row[] = [
   ['metadata',  'none',      OPEN,        '*',     '*',         '*',     '*',       'harmless'],
 ];
 
-const COLUMNS = Object.keys(FACTS) as (keyof HoleFacts)[];
-
-export function matches(row: Row, hole: HoleFacts): boolean {
-  return COLUMNS.every((fact, i) => row[i] === '*' || [row[i]].flat().includes(hole[fact]));
-}
-
-export function judge(hole: HoleFacts): Verdict {
-  const row = RECOVERY_TABLE.find((it) => matches(it, hole));
-  assert(row !== undefined, 'the recovery table has a row for every hole');
-  return row[7];
+export function judge({ log, bytes, end, flushed, excuse, indexed, writer }: HoleFacts): Verdict {
+  return findRow(RECOVERY_TABLE, [log, bytes, end, flushed, excuse, indexed, writer])[7];
 }

@@ -2,6 +2,7 @@
  * Decides whether a segment of a loaded log is sound: its batches, and its three indexes against them. The check changes
  * nothing, except that it rebuilds an unusable producer snapshot. It covers the bytes that were written when it began.
  */
+
 import { assert } from '../../../base/assert.ts';
 import {
   baseOffset,
@@ -23,6 +24,7 @@ import {
   type AbortedTransaction,
   type TransactionIndex,
 } from '../segments/transaction-index.ts';
+import { mayBeCompacted } from '../state/compaction-history.ts';
 import type { LogState } from '../state/log-state.ts';
 import { producersAt } from '../state/producer-rebuild.ts';
 import { runBlocking, type Task } from '../tasks/task.ts';
@@ -133,7 +135,7 @@ export function* checkSegment(
   const { hasGaps, hasWrongEpochs } = scan.order;
   const abortFault = stored.findAbortFault(rebuilt.txnIndex);
   // The cleaner keeps the index entry of an aborted transaction whose first records it has removed.
-  const isExact = isComplete && !hasGaps && !log.missing.mayBeCompacted(log, segment.baseOffset);
+  const isExact = isComplete && !hasGaps && !mayBeCompacted(log, segment.baseOffset);
   return {
     bounds,
     damage,

@@ -27,6 +27,7 @@ import type { Segments } from '../segments/segments.ts';
 import type { Task } from '../tasks/task.ts';
 import type { TaskScope } from '../tasks/task-runner.ts';
 import { Cost } from '../tasks/tick-budget.ts';
+import { type CompactionHistory, compactionHistoryOf } from './compaction-history.ts';
 import type { LogStore } from './log-store.ts';
 import type { MissingRanges, SegmentDamage } from './missing-ranges.ts';
 
@@ -177,6 +178,10 @@ export class LogState {
     return this.hasRemoteRecords && !this.snapshots.offsets.includes(this.localLogStartOffset);
   }
 
+  get compaction(): CompactionHistory {
+    return compactionHistoryOf(this);
+  }
+
   /** The offset after the records and markers that compaction has relied on, here or on a replica that this one has copied. */
   get supersedingEndOffset(): number {
     const { swapHighWatermark, cleanedEndOffset, missing, logEndOffset } = this;
@@ -208,6 +213,11 @@ export class LogState {
   get damage(): SegmentDamage[] {
     const { remoteStorageEnable, cleanupCompact } = this.config;
     return this.missing.damageFrom(remoteStorageEnable || cleanupCompact ? 0 : this.logStartOffset);
+  }
+
+  /** Whether the producer state was built without damaged batches. */
+  get lacksProducerState(): boolean {
+    return this.damage.some(({ segment }) => segment.soundness.wasReplayedDamaged);
   }
 
   /** Whether the cleaner or a repair is working on this log. Retention and log moves wait until it has finished. */

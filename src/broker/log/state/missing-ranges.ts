@@ -1,5 +1,5 @@
 /**
- * Knows which offsets a log lacks, and why. `replication/repair/missing-records.ts` acts on them.
+ * Knows which offsets a log lacks, and why. `core/replica/repair-table.ts` decides what happens to them.
  *
  * Suppose that a segment ends with offset 4 and the next one begins at 10. Compaction leaves such a gap, and so does a power
  * loss just after a roll. The file `offset-gap-checkpoint` tells them apart, whatever the topic's config is now:
@@ -114,20 +114,6 @@ export class MissingRanges {
       return 'compacted';
     if (hasOtherGaps) return 'otherGaps';
     return log.config.cleanupCompact ? 'policy' : 'none';
-  }
-
-  /** Returns the offset below which this log is known to be compacted, by its own cleaner or by that of a log that it copied. */
-  compactedEndOffset(log: GapContext): number {
-    return Math.max(log.cleanedEndOffset, this.expected.at(-1)?.endOffset ?? 0);
-  }
-
-  mayBeCompacted(log: GapContext, offset: number): boolean {
-    return log.config.cleanupCompact || offset < this.compactedEndOffset(log);
-  }
-
-  /** Returns whether a leader has anything to state about compaction, which may have thinned batches without leaving a gap. */
-  hasCompactionFacts(log: GapContext): boolean {
-    return this.mayBeCompacted(log, 0) || this.tombstones.isStored;
   }
 
   load(names: readonly string[], logger: BrokerLogger): void {

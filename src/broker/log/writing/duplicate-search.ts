@@ -30,6 +30,7 @@ import {
 import type { BatchMetadata, ProducerEntry } from '../producers/producer-entry.ts';
 import { findPositionSync, type Segment } from '../segments/segment.ts';
 import type { LogState } from '../state/log-state.ts';
+import type { SegmentDamage } from '../state/missing-ranges.ts';
 
 const WINDOW_BYTES = 256 * 1024;
 
@@ -55,21 +56,24 @@ export function searchLogForDuplicate(log: LogState, buffer: Buffer, at: number)
     if (!log.store.attempt(log.logDirectory, doing, () => recallWindow(log))) {
       return ErrorCode.KAFKA_STORAGE_ERROR;
     }
-    if (hasPassedDamage(log, endOffset)) return ErrorCode.REQUEST_TIMED_OUT;
+    const passed = passedDamage(log, endOffset);
+    for (const { segment } of passed) segment.soundness.onReplayedDamaged();
+    if (passed.length > 0) return ErrorCode.REQUEST_TIMED_OUT;
   }
   const isKnown = entry.findDuplicate(epoch, first, last) !== null;
   return isKnown ? ErrorCode.NONE : ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;
 }
 
-/** Returns whether the offsets searched below `endOffset` have damage that a replica may repair. Producers then wait for that. */
-function hasPassedDamage({ hasPeers, missing, producers }: LogState, endOffset: number): boolean {
+/** Returns the damage that a replica may repair among the offsets searched below `endOffset`. Producers wait for that repair. */
+function passedDamage(
+  { hasPeers, missing, producers }: LogState,
+  endOffset: number,
+): SegmentDamage[] {
   const { recalledFromOffset } = producers;
-  if (!hasPeers || recalledFromOffset === endOffset) return false;
-  const passed = missing
+  if (!hasPeers || recalledFromOffset === endOffset) return [];
+  return missing
     .damageFrom(recalledFromOffset)
     .filter(({ range }) => range.startOffset < endOffset && range.endOffset > recalledFromOffset);
-  for (const { segment } of passed) segment.soundness.onReplayedDamaged();
-  return passed.length > 0;
 }
 
 /**

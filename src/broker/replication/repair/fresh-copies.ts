@@ -17,20 +17,24 @@ import {
   onFetchResponse,
   onLeaderError,
 } from '../../core/replica/follower.ts';
+import { HAS, PENDING, type PeerAnswer } from '../../core/replica/peer-answer.ts';
+import { actionFor } from '../../core/replica/repair-table.ts';
 import type { Log } from '../../log/log.ts';
 import { newScratchArea, realDirectory } from '../../log/log-directory.ts';
 import { makeEmptyLog } from '../../log/manager/log-creation.ts';
 import type { LogManager } from '../../log/manager/log-manager.ts';
 import { markedPath } from '../../log/manager/log-removal.ts';
 import { completeCopy } from '../../log/manager/log-replacement.ts';
+import { hasEveryOffset } from '../fetched-batches.ts';
 import type { FollowedPartition } from '../follower-requests.ts';
 import type { PartitionTable } from '../partition-table.ts';
 import { CopySpace } from './copy-space.ts';
-import { recordSkipped, wouldDiverge } from './skipped-records.ts';
+import { recordSkipped } from './skipped-records.ts';
 
 /** A fetch at this offset returns only where its `lastFetchedEpoch` ends on the leader, and does not count as progress. */
 const PROBE_OFFSET = Number.MAX_SAFE_INTEGER;
 const REPOSITIONING_STEPS: readonly FollowerStep['kind'][] = ['truncate', 'askRange', 'bootstrap'];
+const COPY_FAULTS = ['needsCopy', 'skippedKeys', 'skippedMarker'] as const;
 const SPACE_CHECK_INTERVAL_MS = 20;
 const NONE: readonly FollowedPartition[] = [];
 
@@ -86,9 +90,10 @@ export class FreshCopies {
     if (this.doubtsTarget(following, target)) {
       if (end === null && errorCode !== ErrorCode.OFFSET_OUT_OF_RANGE)
         return onLeaderError(errorCode);
-      if ((end?.endOffset ?? 0) >= target.missing.catchUp.target.endOffset)
-        this.confirmed.add(following);
-      else target.attempt('writing to', () => target.missing.failCatchUp());
+      const answer = { kind: 'epochEnd', endOffset: end?.endOffset ?? 0 } as const;
+      if (actionFor('catchUp', target, 'follower', answer) === 'mark')
+        target.attempt('writing to', () => target.missing.failCatchUp());
+      else this.confirmed.add(following);
       return null;
     }
     // The error means that no epoch precedes the leader's.
@@ -108,24 +113,16 @@ export class FreshCopies {
     return onFetchResponse(target, { ...asked, fetchOffset }, { ...response, divergingEpoch });
   }
 
-  /**
-   * After an unclean election, a truncation can remove a key's newer record although the cleaner has removed the older one.
-   * The truncated log does not show that, so it is marked durably first.
-   */
-  beforeTruncation(log: Log, endOffset: number): void {
-    // The replica may also have copied what another replica's cleaner has left of its committed records.
-    const copiedEndOffset = log.config.cleanupCompact ? log.highWatermark : 0;
-    if (endOffset === 0 || endOffset >= Math.max(log.cleanedEndOffset, copiedEndOffset)) return;
-    log.attempt('writing to', () => {
-      // If this replica has to lead, a follower with the older record must not keep it.
-      log.missing.tombstones.extendTo(endOffset);
-      log.missing.setNeedsCopy(true);
-    });
-  }
-
   /** Returns whether `target` could differ from the leader's state after it has appended these batches. */
   isNeeded(following: FollowedPartition, target: Log, batches: Buffer): boolean {
-    return this.isMarked(target) || wouldDiverge(following, target, batches);
+    const skipsOffsets = !hasEveryOffset(batches, target.logEndOffset);
+    const answer: PeerAnswer = {
+      kind: 'batches',
+      skipsOffsets,
+      isHeld: following.continuity.isUnbroken,
+      compaction: following.compaction,
+    };
+    return COPY_FAULTS.some((fault) => actionFor(fault, target, 'follower', answer) === 'copy');
   }
 
   /** Returns whether `target` may append the batches, and records what they skip. */
@@ -209,15 +206,15 @@ export class FreshCopies {
     return before.map(([following]) => following).filter((it) => !this.copies.has(it));
   }
 
-  /** Returns whether the leader has changed during a catch-up, and may have reused the offsets of the superseding records. */
   private doubtsTarget(following: FollowedPartition, log: Log): boolean {
-    const { endOffset, leaderEpoch } = log.missing.catchUp.target;
-    if (log.logEndOffset >= endOffset || following.leaderEpoch <= leaderEpoch) return false;
-    return !this.confirmed.has(following);
+    const isKnown =
+      following.leaderEpoch <= log.missing.catchUp.target.leaderEpoch ||
+      this.confirmed.has(following);
+    return actionFor('catchUp', log, 'follower', isKnown ? HAS : PENDING) === 'ask';
   }
 
   private isMarked(log: Log): boolean {
-    return log.missing.needsCopy && !log.config.remoteStorageEnable;
+    return actionFor('needsCopy', log, 'follower', PENDING) === 'copy';
   }
 
   private mayFinish(following: FollowedPartition, copy: Log): boolean {

@@ -1,6 +1,6 @@
 /**
  * Gives up the removed oldest segments of a log (`log/soundness/lost-start.ts`) once no copy can exist: it advances the log start
- * offset and reports the loss. Only a leader does that, because its followers adopt the offset and delete what lies before it.
+ * offset and reports the loss.
  *
  * An only replica goes on at once. Any other leader first asks every replica which offsets it stores, and waits for those that
  * are down. If it lacks offsets 0 to 339, and another replica only 0 to 169, the log starts at 170 and a repair fetches the rest.
@@ -11,6 +11,8 @@ import {
   EARLIEST_LOCAL_TIMESTAMP,
   LATEST_TIMESTAMP,
 } from '../../../protocol/list-offsets-timestamps.ts';
+import { HAS, LACKS, PENDING } from '../../core/replica/peer-answer.ts';
+import { actionFor } from '../../core/replica/repair-table.ts';
 import type { Log } from '../../log/log.ts';
 import { mayDeleteFirst } from '../../log/manager/retention.ts';
 import { firstStoredOffset } from '../../log/soundness/lost-start.ts';
@@ -56,8 +58,10 @@ export class LostStarts {
   check(partition: Partition, brokerIds: readonly number[]): void {
     const { log, leaderId, leaderEpoch } = partition;
     if (log === null || firstStoredOffset(log) === log.localLogStartOffset) return;
-    if (log.config.remoteStorageEnable) dropUploaded(log);
-    else if (leaderId === this.node.nodeId && !this.surveyed.has(partition)) {
+    const role = leaderId === this.node.nodeId ? 'leader' : 'follower';
+    const action = actionFor('lostStart', log, role, PENDING);
+    if (action === 'useTier') dropUploaded(log);
+    else if (action === 'ask' && !this.surveyed.has(partition)) {
       const nothingKnown = { peerStartOffset: null, lowestOffset: Infinity };
       this.proceed({ kind: 'lostStart', partition, leaderEpoch, brokerIds, ...nothingKnown });
     }
@@ -103,7 +107,6 @@ export class LostStarts {
 
   /** Moves the log start offset past removed segments, but not past the first offset that another replica stores. */
   giveUp(partition: Partition, log: Log, peersStartOffset: number): void {
-    if (log.config.remoteStorageEnable) return;
     const end = Math.min(firstStoredOffset(log), peersStartOffset);
     if (end <= log.logStartOffset) return;
     const from = log.logStartOffset;
@@ -121,7 +124,10 @@ export class LostStarts {
     const { partition, leaderEpoch, brokerIds, peerStartOffset } = tag;
     if (brokerIds.length === 0) {
       this.obstacles.delete(partition);
-      this.giveUp(partition, partition.log!, tag.lowestOffset);
+      const log = partition.log!;
+      const answer = tag.lowestOffset > log.logStartOffset ? LACKS : HAS;
+      if (actionFor('lostStart', log, 'leader', answer) === 'report')
+        this.giveUp(partition, log, tag.lowestOffset);
       return;
     }
     const address = findPeer(node, brokerIds[0]!);

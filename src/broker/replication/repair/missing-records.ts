@@ -1,19 +1,7 @@
-/**
- * Acts on the ranges that the local logs lack (`log/state/missing-ranges.ts`), once each replica's role is known.
- *
- * | The log has            | A follower                               | A leader                                        |
- * | ---------------------- | ---------------------------------------- | ----------------------------------------------- |
- * | damage                 | fetches the range (`replica-repairs.ts`) | does the same                                   |
- * | removed first segments | does the same                            | gives up what no replica has (`lost-starts.ts`) |
- * | a lost range           | truncates to it, and copies the rest     | keeps what it has, and reports the loss         |
- * | a lost end             | copies it                                | reports it                                      |
- * | the mark `needs-copy`  | copies the whole log (`fresh-copies.ts`) | reports that keys may be missing                |
- * | an unfinished catch-up | continues it (`skipped-records.ts`)      | sets the mark `needs-copy`                      |
- *
- * A follower truncates nothing until its leader has responded. After a power loss of all nodes, the metadata still names a
- * leader that is down, and this log may be the best copy.
- */
+/** Performs what `core/replica/repair-table.ts` decides when a replica's role changes, and owns the parts that repair a log. */
 import type { BrokerLifecycle } from '../../controller/broker-lifecycle.ts';
+import { HAS, NO_PEER, PENDING } from '../../core/replica/peer-answer.ts';
+import { type Action, actionFor } from '../../core/replica/repair-table.ts';
 import type { Log } from '../../log/log.ts';
 import type { LogManager } from '../../log/manager/log-manager.ts';
 import { parseProducerSnapshot } from '../../log/producers/producer-snapshot.ts';
@@ -71,20 +59,19 @@ export class MissingRecords {
     const { log, leaderId } = partition;
     if (log === null) {
       this.losses.forget(partition);
-    } else if (
-      partition.replicaCount === 1 &&
-      log.segments.count > 1 &&
-      log.segments.first.sizeBytes === 0
-    )
+      return;
+    }
+    const role = leaderId === nodeId ? 'leader' : 'follower';
+    const peers = partition.replicaCount === 1 ? NO_PEER : PENDING;
+    const mayLackStart = log.segments.count > 1 && log.segments.first.sizeBytes === 0;
+    if (mayLackStart && actionFor('lostStart', log, role, peers) === 'report')
       this.lostStarts.giveUp(partition, log, Infinity);
-    if (log === null || log.isOffline || leaderId < 0) return;
-    if (log.gapStartOffset >= 0 && leaderId === nodeId) this.accept(partition, log);
+    if (log.isOffline || leaderId < 0) return;
+    if (actionFor('gap', log, role, peers) === 'report') this.accept(partition, log);
     if (isr.includes(nodeId)) this.losses.onInSync(partition, log);
-    if (leaderId !== nodeId) return;
-    const { missing } = log;
-    if (log.logEndOffset < missing.catchUp.target.endOffset)
-      log.attempt('writing to', () => missing.failCatchUp());
-    if (missing.needsCopy) this.reportUncopied(partition, log);
+    if (actionFor('catchUp', log, role, peers) === 'mark')
+      log.attempt('writing to', () => log.missing.failCatchUp());
+    if (actionFor('needsCopy', log, role, peers) === 'report') this.reportUncopied(partition, log);
   }
 
   /** The mark stays while there are other replicas, so that this one copies the log once it follows one of them. */
@@ -110,6 +97,12 @@ export class MissingRecords {
     reportTransactionsAcrossGaps(this.node, this.losses, partition);
     log.acceptGaps();
   }
+}
+
+/** Returns what a follower does about a gap in its log. */
+export function gapAction({ log }: Partition, isLeaderServing: boolean): Action {
+  if (log === null || log.isOffline) return 'proceed';
+  return actionFor('gap', log, 'follower', isLeaderServing ? HAS : PENDING);
 }
 
 /**

@@ -1,9 +1,6 @@
 /**
  * Reports the damage of local replicas, and repairs it from the other replicas, one segment at a time. It reads them as a
  * consumer does, so any replica can supply committed records, including a follower on Apache Kafka.
- *
- * A leader repairs its log while it keeps leading. It yields only if an in-sync follower cannot copy the damaged records:
- * they are then uncommitted, and no replica serves those.
  */
 import { ErrorCode, errorName } from '../../../protocol/error-codes.ts';
 import { FIRST_FETCH_WITH_TOPIC_IDS } from '../../../protocol/first-versions.ts';
@@ -12,6 +9,9 @@ import { EMPTY_BYTES } from '../../../protocol/wire-reader.ts';
 import type { BrokerLifecycle } from '../../controller/broker-lifecycle.ts';
 import { MetadataVersion } from '../../core/metadata/features.ts';
 import { metadataVersionOf, type PartitionImage } from '../../core/metadata/image.ts';
+import type { Fault } from '../../core/replica/faults.ts';
+import { NO_PEER, PENDING, type PeerAnswer, type Refusal } from '../../core/replica/peer-answer.ts';
+import { type Action, actionFor } from '../../core/replica/repair-table.ts';
 import type { Log } from '../../log/log.ts';
 import type { LogManager } from '../../log/manager/log-manager.ts';
 import type { RangeFetch } from '../../log/repair/range-fetch.ts';
@@ -35,10 +35,10 @@ type DamagedReplica = {
   nextOffset: number;
   /** Why the last attempt failed. */
   obstacles: string[];
-  /** Whether the current round has met a replica that may supply the records later. */
-  hasAbsentPeer: boolean;
-  /** Whether every replica has refused the records in the last round, and none is expected to supply them later. */
-  isHopeless: boolean;
+  /** The refusals of the current round. */
+  refusals: Refusal[];
+  /** What the other replicas have answered until the last round. */
+  answer: PeerAnswer;
   /** When idempotent producers stop waiting for the repair. Infinity before they wait, and -1 afterwards. */
   holdUntilMs: number;
 };
@@ -52,32 +52,23 @@ type Attempt = {
   candidates: number[];
   isInFlight: boolean;
   readonly suppliers: Set<number>;
-  readonly refusals: Map<number, string>;
+  readonly refusals: Map<number, Refusal>;
 };
 
 const BACKOFF_MS_MIN = 500;
 const BACKOFF_MS_MAX = 30_000;
 /** Retention and truncations remove damage without notice. */
 const CHECK_INTERVAL_MS = 1000;
-/** A follower learns of a commit with its next fetch, so the first attempts can fail although it has the records. */
-const FAILURES_BEFORE_ERRORS = 3;
 /** Long enough for a peer's restart, and half of Java's `delivery.timeout.ms`. */
 const HOLD_MS = 60_000;
 const HOLD_BACKOFF_MS_MAX = 2000;
-const IS_DOWN = 'is down';
-const IS_SILENT = 'does not respond';
-/** A replica that has just restarted has an outdated high watermark, and serves nothing beyond it. */
-const IS_BEHIND = 'has no committed copy';
-/** The refusals of a replica that may supply the records soon. */
-const TEMPORARY_REFUSALS = [
-  IS_DOWN,
-  IS_SILENT,
-  IS_BEHIND,
-  'returns KAFKA_STORAGE_ERROR',
-  'returns OFFSET_NOT_AVAILABLE',
-  'returns NOT_LEADER_OR_FOLLOWER',
-  'returns UNKNOWN_TOPIC_ID',
-];
+const REFUSAL_TEXTS = {
+  down: 'is down',
+  silent: 'does not respond',
+  behind: 'has no committed copy',
+  redirects: 'redirects readers',
+  noGoodCopy: 'has no good copy',
+} as const;
 const RANGES_NAMED_MAX = 3;
 const SLICES_PER_TICK = 4;
 
@@ -119,11 +110,11 @@ export class ReplicaRepairs {
 
   /** Returns whether the producer state lacks damaged batches that a repair may still supply. */
   awaitsProducerState(partition: Partition, log: Log): boolean {
-    if (!log.hasPeers) return false;
     const replica = this.damaged.get(partition);
     const mayWait =
       replica === undefined ? log.store.damagedLogs.has(log) : replica.holdUntilMs >= 0;
-    return mayWait && lacksProducerState(log);
+    const peers = log.hasPeers ? PENDING : NO_PEER;
+    return mayWait && this.decide('producerState', partition, log, peers) === 'hold';
   }
 
   nextDeadlineMs(): number {
@@ -154,8 +145,8 @@ export class ReplicaRepairs {
         retryAtMs: 0,
         nextOffset: 0,
         obstacles: [],
-        hasAbsentPeer: false,
-        isHopeless: false,
+        refusals: [],
+        answer: PENDING,
         holdUntilMs: Infinity,
       };
       this.damaged.set(partition, replica);
@@ -171,9 +162,9 @@ export class ReplicaRepairs {
   onOutcome({ attempt }: RepairTag, outcome: PeerOutcome<unknown>): void {
     attempt.isInFlight = false;
     const brokerId = attempt.candidates[0]!;
-    const refusal =
+    const refusal: Refusal | null =
       outcome.kind === 'failed'
-        ? IS_SILENT
+        ? { kind: 'silent' }
         : this.take(attempt, brokerId, outcome.response as FetchResponse);
     if (refusal !== null) {
       this.refuse(attempt, refusal);
@@ -186,12 +177,11 @@ export class ReplicaRepairs {
   }
 
   /** Returns why the response is of no use, or null. */
-  private take(attempt: Attempt, brokerId: number, response: FetchResponse): string | null {
+  private take(attempt: Attempt, brokerId: number, response: FetchResponse): Refusal | null {
     const result = response.responses[0]?.partitions[0];
     const errorCode = response.errorCode || (result?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR);
-    if (result === undefined || errorCode !== ErrorCode.NONE)
-      return `returns ${errorName(errorCode)}`;
-    if (result.preferredReadReplica >= 0) return 'redirects readers';
+    if (result === undefined || errorCode !== ErrorCode.NONE) return { kind: 'error', errorCode };
+    if (result.preferredReadReplica >= 0) return { kind: 'redirects' };
     const { partition } = attempt.replica;
     const isr = this.imageOf(partition)?.isr ?? [];
     const records = (result.records as Buffer | null) ?? EMPTY_BYTES;
@@ -199,10 +189,14 @@ export class ReplicaRepairs {
     if (attempt.fetch!.offer({ records, isInSync })) return null;
     const peerEndOffset = partition.leader?.find(brokerId)?.logEndOffset ?? -1;
     const endsBefore = peerEndOffset >= 0 && peerEndOffset <= attempt.fetch!.fetchOffset;
-    return records.length === 0 && !endsBefore ? IS_BEHIND : 'has no good copy';
+    return { kind: records.length === 0 && !endsBefore ? 'behind' : 'noGoodCopy' };
   }
 
-  private refuse(attempt: Attempt, refusal: string): void {
+  private decide(fault: Fault, { leaderId }: Partition, log: Log, answer: PeerAnswer): Action {
+    return actionFor(fault, log, leaderId === this.node.nodeId ? 'leader' : 'follower', answer);
+  }
+
+  private refuse(attempt: Attempt, refusal: Refusal): void {
     attempt.refusals.set(attempt.candidates.shift()!, refusal);
   }
 
@@ -228,7 +222,8 @@ export class ReplicaRepairs {
     if (!this.awaitsProducerState(replica.partition, log)) return;
     replica.holdUntilMs = Math.min(replica.holdUntilMs, nowMs + HOLD_MS);
     replica.retryAtMs = Math.min(replica.retryAtMs, nowMs + HOLD_BACKOFF_MS_MAX);
-    if (nowMs < replica.holdUntilMs && !replica.isHopeless) return;
+    const action = this.decide('producerState', replica.partition, log, replica.answer);
+    if (nowMs < replica.holdUntilMs && action === 'hold') return;
     replica.holdUntilMs = -1;
     logger.warn(
       `The producer state of ${log.topic}-${log.partition} was rebuilt without the damaged batches. ` +
@@ -244,11 +239,12 @@ export class ReplicaRepairs {
 
   /** Begins to repair the round's next segment, or ends the round. */
   private begin(replica: DamagedReplica, log: Log): void {
-    const hasPeers = this.peersOf(replica).length > 0;
+    const peers = this.peersOf(replica).length > 0 ? PENDING : NO_PEER;
+    const fetches = this.decide('damage', replica.partition, log, peers) === 'fetch';
     const next = log.damage.find(
       ({ segment, range }) =>
         segment.baseOffset >= replica.nextOffset &&
-        (hasPeers || range.endOffset <= Math.max(range.startOffset, log.logStartOffset)),
+        (fetches || range.endOffset <= Math.max(range.startOffset, log.logStartOffset)),
     );
     if (next === undefined) {
       this.endRound(replica, log);
@@ -260,15 +256,14 @@ export class ReplicaRepairs {
       repair.run(),
       log.scopeOf('repairing', () => repair.isStale),
     );
-    const [suppliers, refusals] = [new Set<number>(), new Map<number, string>()];
     this.attempt = {
       replica,
       repair,
       fetch: null,
       candidates: [],
       isInFlight: false,
-      suppliers,
-      refusals,
+      suppliers: new Set(),
+      refusals: new Map(),
     };
   }
 
@@ -277,15 +272,16 @@ export class ReplicaRepairs {
     replica.retryAtMs = this.node.nowMs + backoffMs;
     replica.nextOffset = 0;
     this.checkAtMs = Math.min(this.checkAtMs, replica.retryAtMs);
-    replica.isHopeless = replica.failureCount >= FAILURES_BEFORE_ERRORS && !replica.hasAbsentPeer;
-    replica.hasAbsentPeer = false;
-    if (replica.failureCount < FAILURES_BEFORE_ERRORS) return;
-    log.missing.onRepairFailed();
-    const { partition } = replica;
+    const { partition, failureCount: roundCount, refusals } = replica;
+    replica.answer = { kind: 'refusals', roundCount, refusals };
+    replica.refusals = [];
+    if (this.decide('damage', partition, log, replica.answer) === 'report')
+      log.missing.onRepairFailed();
     const stopsFollower = log.damage.some(({ range: { startOffset, endOffset } }) =>
       partition.leader?.inSyncFollowersAt(startOffset).some((it) => it.logEndOffset < endOffset),
     );
-    if (stopsFollower) this.yieldLeadership(partition);
+    if (stopsFollower && this.decide('stuckFollower', partition, log, replica.answer) === 'yield')
+      this.yieldLeadership(partition);
   }
 
   /**
@@ -336,7 +332,7 @@ export class ReplicaRepairs {
     }
     const address = findPeer(node, brokerId);
     if (address === undefined || node.image.brokers.get(brokerId)?.fenced !== false) {
-      this.refuse(attempt, IS_DOWN);
+      this.refuse(attempt, { kind: 'down' });
       return;
     }
     const { topicId, partitionIndex } = attempt.replica.partition;
@@ -363,8 +359,8 @@ export class ReplicaRepairs {
     const { repaired, segment, obstacle } = repair;
     replica.obstacles = [...refusals]
       .sort(([a], [b]) => a - b)
-      .map(([id, why]) => `broker ${id} ${why}`);
-    replica.hasAbsentPeer ||= [...refusals.values()].some((it) => TEMPORARY_REFUSALS.includes(it));
+      .map(([id, why]) => `broker ${id} ${describeRefusal(why)}`);
+    replica.refusals.push(...refusals.values());
     if (obstacle !== null) replica.obstacles = [obstacle];
     if (repaired.length === 0) return;
     replica.obstacles = [];
@@ -416,8 +412,9 @@ export class ReplicaRepairs {
   }
 }
 
-function lacksProducerState(log: Log): boolean {
-  return log.damage.some(({ segment }) => segment.soundness.wasReplayedDamaged);
+function describeRefusal(refusal: Refusal): string {
+  if (refusal.kind === 'error') return `returns ${errorName(refusal.errorCode)}`;
+  return REFUSAL_TEXTS[refusal.kind];
 }
 
 /** Omits the offsets of a removed file that lie below the log start offset. No reader misses them, and no repair fetches them. */

@@ -1,10 +1,10 @@
 /** Enumerates every combination of the facts of a hole. The promises are stated apart from the table's rows. */
 import { expect, it } from 'vitest';
+import { matches } from '../../../../src/base/collections/decision-table.ts';
 import {
   FACTS,
   type HoleFacts,
   judge,
-  matches,
   RECOVERY_TABLE,
   type Verdict,
 } from '../../../../src/broker/log/scan/recovery-table.ts';
@@ -18,7 +18,7 @@ const ALL = Object.entries(FACTS).reduce<object[]>(
 it('exactly one row of the recovery table matches each hole', () => {
   const wrong = ALL.map((hole) => ({
     hole,
-    rows: RECOVERY_TABLE.filter((row) => matches(row, hole)).map(String),
+    rows: RECOVERY_TABLE.filter((row) => matches(row, Object.values(hole))).map(String),
   })).filter(({ rows }) => rows.length !== 1);
   expect(wrong.slice(0, 3), `${wrong.length} of ${ALL.length} holes`).toEqual([]);
 });

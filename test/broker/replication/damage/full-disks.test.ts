@@ -76,7 +76,7 @@ describe('a copy of a compacted log', () => {
 
   it('of unknown size is discarded before the disk is full, and is repeated only with more space', () => {
     const cluster = withLargeLog('leader');
-    vi.spyOn(cluster.log(2).missing, 'hasCompactionFacts').mockReturnValue(false);
+    vi.spyOn(cluster.log(2), 'compaction', 'get').mockReturnValue('never');
     const space = new LimitedSpace(cluster.disk(1), 300_000);
     cluster.restart(1);
     cluster.runFor(15_000);

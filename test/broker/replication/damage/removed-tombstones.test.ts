@@ -163,7 +163,7 @@ describe('a follower that has missed a removed tombstone copies the log', () => 
 
   it('from a leader that states nothing, like Apache Kafka', () => {
     const cluster = withDeletedKey();
-    vi.spyOn(cluster.log(2).missing, 'hasCompactionFacts').mockReturnValue(false);
+    vi.spyOn(cluster.log(2), 'compaction', 'get').mockReturnValue('never');
     expectRejoin(cluster, 1, 1);
   });
 
@@ -179,7 +179,7 @@ describe('a follower that has missed a removed tombstone copies the log', () => 
       cluster.stopCleanly(3);
       cluster.append(-1, 'gone', true);
       outliveTombstones(cluster);
-      vi.spyOn(cluster.log(2).missing, 'hasCompactionFacts').mockReturnValue(isStated);
+      if (!isStated) vi.spyOn(cluster.log(2), 'compaction', 'get').mockReturnValue('never');
       cluster.restart(1);
       cluster.awaitInSync();
       cluster.electPreferred();
@@ -284,7 +284,7 @@ describe('a follower also copies from a leader that has only copied the compacte
 
   it('from a source that states nothing', () => {
     const cluster = withRemovedTombstone();
-    vi.spyOn(cluster.log(1).missing, 'hasCompactionFacts').mockReturnValue(false);
+    vi.spyOn(cluster.log(1), 'compaction', 'get').mockReturnValue('never');
     cluster.restart(2);
     cluster.awaitInSync();
     turnOffCompaction(cluster, 1);

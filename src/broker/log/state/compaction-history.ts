@@ -1,0 +1,28 @@
+/** Tells whether a log is compacted. `cleanup.policy` alone does not, because it can change while the gaps stay. */
+import type { GapContext, MissingRanges } from './missing-ranges.ts';
+
+type Subject = GapContext & { readonly missing: MissingRanges };
+
+/**
+ * - `policy`: the topic has the policy `compact`.
+ * - `cleaned`: it no longer has, but the log still begins with what its cleaner has left.
+ * - `former`: the log has been compacted, by its own cleaner or by that of a log that it has copied.
+ * - `gaps`: nothing says so, but the log has accepted gaps or repaired segments.
+ */
+export type CompactionHistory = 'policy' | 'cleaned' | 'former' | 'gaps' | 'never';
+
+export function compactionHistoryOf(log: Subject): CompactionHistory {
+  if (log.config.cleanupCompact) return 'policy';
+  if (log.cleanedEndOffset > log.logStartOffset) return 'cleaned';
+  if (log.cleanedEndOffset > 0 || log.missing.tombstones.isStored) return 'former';
+  return compactedEndOffset(log) > 0 ? 'gaps' : 'never';
+}
+
+/** Returns the offset below which the log is known to have gaps that are no loss. */
+export function compactedEndOffset(log: Subject): number {
+  return Math.max(log.cleanedEndOffset, log.missing.expected.at(-1)?.endOffset ?? 0);
+}
+
+export function mayBeCompacted(log: Subject, offset: number): boolean {
+  return log.config.cleanupCompact || offset < compactedEndOffset(log);
+}
