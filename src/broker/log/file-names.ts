@@ -119,7 +119,7 @@ export const REMOVAL_DIGITS: Readonly<Record<Removal, string>> = {
   moved: 'aaaaaaaaaa',
 };
 
-/** Returns null for a `-delete` directory of Apache Kafka or an earlier release. */
+/** Returns null for a `-delete` name without those digits, such as Apache Kafka's. */
 export function removalOf(name: string): Removal | null {
   const unique = name.slice(name.lastIndexOf('.') + 1);
   if (unique.startsWith(REMOVAL_DIGITS.unneeded)) return 'unneeded';

@@ -38,7 +38,7 @@ export function isDesktopFile({ name, isDirectory }: Entry): boolean {
  */
 export function isForeignFolder(name: string, entries: readonly Entry[]): boolean {
   if (name === `${CLUSTER_METADATA_TOPIC_NAME}-0`) return false;
-  // An interrupted deletion can leave any file of a log. A stray directory may be a user's, which an earlier release renamed.
+  // An interrupted deletion can leave any file of a log. A directory with the suffix `-stray` may still be a user's.
   const kind = parseLogDirectoryName(name)?.kind;
   const isEvidence = kind === 'delete' || kind === 'future' ? isPartitionFile : isEvidenceOfLog;
   if (entries.some((it) => !it.isDirectory && isEvidence(it.name))) return false;

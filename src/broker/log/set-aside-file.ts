@@ -1,7 +1,7 @@
 /**
  * The files that hold truncated records. Each has the format of a segment, and its name describes it completely.
  *
- * They are plain files in the log directory itself, which Apache Kafka and earlier releases ignore. Kafka refuses to
+ * They are plain files in the log directory itself, which Apache Kafka ignores. Kafka refuses to
  * start beside an unknown directory, and runs log recovery on a `-stray` one. The name starts with the offset, as
  * Kafka's DumpLogSegments requires.
  */

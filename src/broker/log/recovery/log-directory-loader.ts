@@ -231,7 +231,7 @@ function checkBrokenLink(
   logger.warn(`Ignoring ${path}: it is a broken symbolic link.`);
 }
 
-/** Earlier releases marked a partition as stray if its `partition.metadata` had CRLF line endings or a byte order mark. */
+/** A stray directory with the current topic id may hold records that the partition lacks. */
 function warnOfStray(store: LogStore, directory: string, current: string): void {
   const [strayId, currentId] = [directory, current].map((it) => {
     const path = `${it}/${PARTITION_METADATA_FILE}`;

@@ -32,7 +32,7 @@ export const FACTS = {
   excuse: ['deleted', 'lost', 'compacted', 'otherGaps', 'policy', 'none'],
   /** Whether an index file names a batch beyond the end of its `.log` file. */
   indexed: ['yes', 'no'],
-  /** `foreign` at the first startup after Apache Kafka or an early release of Odradek, which keep no record of their gaps. */
+  /** `foreign` at the first startup on files in Apache Kafka's format, which has no record of its gaps. */
   writer: ['own', 'foreign'],
 } as const;
 

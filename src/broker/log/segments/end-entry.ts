@@ -2,7 +2,7 @@
  * Records where a closed segment ends: its offset index gets an entry for the last batch, the end entry. Without it, a
  * compacted segment that has lost its last batches would look as if the cleaner had removed them.
  *
- * It is an ordinary entry. Apache Kafka and earlier releases therefore replace or truncate it together with the batches, so
+ * It is an ordinary entry. Apache Kafka therefore replaces or truncates it together with the batches, so
  * it cannot outlive them as a separate file could. `Segment.indexesRecordsIn` reads it.
  */
 import {
@@ -18,7 +18,7 @@ import type { Segment } from './segment.ts';
 export function addEndEntry(segment: Segment, config: LogConfig): void {
   const { lastBatchOffset: offset, lastBatchPositionBytes: positionBytes, offsetIndex } = segment;
   if (offset < 0 || !offsetIndex.canAppend(offset, positionBytes)) return;
-  // The time index names an only batch. Earlier releases would take an entry for position 0 for a torn write.
+  // The time index names an only batch.
   if (positionBytes === 0 && segment.maxTimestamp > 0) return;
   // Apache Kafka cannot truncate a segment whose index exceeds `segment.index.bytes`.
   if (offsetIndex.entries.sizeBytes + OFFSET_ENTRY_BYTES > config.segmentIndexBytes) {

@@ -2,8 +2,8 @@
  * Knows up to which offset a log may lack tombstones and transaction markers. Every record that it lacks from there on was
  * aborted, or superseded by a later one, so a follower that has reached that offset can simply append the rest.
  *
- * The offset is stored in `tombstones.deleted`. Apache Kafka and earlier releases would compact the log without updating
- * that file, but they remove every `.deleted` file when they load a partition. Without the file, startup assumes that
+ * The offset is stored in `tombstones.deleted`. Apache Kafka would compact the log without updating
+ * that file, but it removes every `.deleted` file when it loads a partition. Without the file, startup assumes that
  * tombstones may be missing anywhere in the log.
  *
  * Invariant: if the file exists, it covers each removal before the log shows it. The methods that write throw on an I/O error.

@@ -1,5 +1,5 @@
 /**
- * Finds where the logs of leaderless partitions end on a broker that sends no reports: Apache Kafka, or an earlier release.
+ * Finds where the logs of leaderless partitions end on an Apache Kafka broker, which sends no reports.
  *
  * No request returns a follower's last leader epoch, so the probe uses two that a follower serves. ListOffsets with the
  * debugging replica id returns the log end offset. A consumer's Fetch beyond that offset returns a diverging epoch if the
