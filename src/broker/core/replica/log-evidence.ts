@@ -10,7 +10,7 @@ export type LogEvidence = {
   /** Whether the producer state was built without damaged batches. */
   readonly lacksProducerState: boolean;
   /** `log/state/compaction-history.ts` defines the values. */
-  readonly compaction: 'policy' | 'cleaned' | 'former' | 'gaps' | 'never';
+  readonly compaction: 'policy' | 'former' | 'gaps' | 'never';
   readonly cleanedEndOffset: number;
   /** The offset after the records and markers that compaction has relied on. */
   readonly supersedingEndOffset: number;

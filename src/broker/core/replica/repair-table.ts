@@ -50,9 +50,9 @@ type Row = readonly [
   Action,
 ];
 
-const COMPACTED = ['policy', 'cleaned'] as const;
-const UNCOMPACTED = ['former', 'gaps', 'never'] as const;
-const NO_POLICY = ['cleaned', 'former', 'gaps', 'never'] as const;
+const COMPACTED = ['policy', 'former'] as const;
+const UNCOMPACTED = ['gaps', 'never'] as const;
+const NO_POLICY = ['former', 'gaps', 'never'] as const;
 const SHORT = ['shortEnd', 'lostLog'] as const;
 const FAILED = ['unsure', 'lacks'] as const;
 const NOBODY = ['none', 'lacks'] as const;

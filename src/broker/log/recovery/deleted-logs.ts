@@ -19,8 +19,8 @@ import type { LogStore } from '../state/log-store.ts';
 import { finishRemoval, listRemovable } from '../tasks/deletions.ts';
 
 /**
- * Removes the `-delete` directories that nothing needs. Names without `REMOVAL_DIGITS`, such as Apache Kafka's, do not show why they were
- * deleted, so they keep their delay unless the disk is nearly full. An I/O error is left to the loader, which reports it.
+ * Removes the `-delete` directories that nothing needs. A name without `REMOVAL_DIGITS`, such as Apache Kafka's, does not show
+ * why, so it keeps its delay unless the disk is nearly full. An I/O error is left to the loader, which reports it.
  */
 export function freeDeletedLogs(
   disk: Disk,

@@ -5,15 +5,13 @@ type Subject = GapContext & { readonly missing: MissingRanges };
 
 /**
  * - `policy`: the topic has the policy `compact`.
- * - `cleaned`: it no longer has, but the log still begins with what its cleaner has left.
- * - `former`: the log has been compacted, by its own cleaner or by that of a log that it has copied.
+ * - `former`: it has had that policy, as its cleaner or the leader of a log that it has copied has recorded.
  * - `gaps`: nothing says so, but the log has accepted gaps or repaired segments.
  */
-export type CompactionHistory = 'policy' | 'cleaned' | 'former' | 'gaps' | 'never';
+export type CompactionHistory = 'policy' | 'former' | 'gaps' | 'never';
 
 export function compactionHistoryOf(log: Subject): CompactionHistory {
   if (log.config.cleanupCompact) return 'policy';
-  if (log.cleanedEndOffset > log.logStartOffset) return 'cleaned';
   if (log.cleanedEndOffset > 0 || log.missing.tombstones.isStored) return 'former';
   return compactedEndOffset(log) > 0 ? 'gaps' : 'never';
 }

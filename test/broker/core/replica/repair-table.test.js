@@ -10,7 +10,7 @@ const FACTS = {
   fault: FAULTS,
   role: ['leader', 'follower'],
   storage: ['local', 'tiered'],
-  compaction: ['policy', 'cleaned', 'former', 'gaps', 'never'],
+  compaction: ['policy', 'former', 'gaps', 'never'],
   peer: PEER_FACTS,
 };
 const ALL = Object.entries(FACTS).reduce(
@@ -92,9 +92,9 @@ it.each([
   ['a proof spares the follower all work', { fault: [...SKIPS, 'catchUp', 'unreturned'], role: 'follower', peer: 'has' }, 'proceed'],
   ['a tiered log is never copied afresh', { fault: [...SKIPS, 'needsCopy'], role: 'follower', storage: 'tiered' }, 'proceed'],
   ['no marker is skipped without a proof', { fault: 'skippedMarker', storage: 'local', peer: [...UNPROVEN, 'lacks'] }, 'copy'],
-  ['a compacted log skips no tombstone without a proof', { fault: 'skippedKeys', storage: 'local', compaction: ['policy', 'cleaned'], peer: UNPROVEN }, 'copy'],
+  ['a compacted log skips no tombstone without a proof', { fault: 'skippedKeys', storage: 'local', compaction: ['policy', 'former'], peer: UNPROVEN }, 'copy'],
   ['a stated compaction counts whatever the policy is', { fault: 'skippedKeys', storage: 'local', peer: 'lacks' }, 'copy'],
-  ['a gap alone causes no copy', { fault: 'skippedKeys', compaction: ['former', 'gaps', 'never'], peer: UNPROVEN }, 'proceed'],
+  ['a gap alone causes no copy', { fault: 'skippedKeys', compaction: ['gaps', 'never'], peer: UNPROVEN }, 'proceed'],
   ['a new leader is asked for the superseding records', { fault: 'catchUp', role: 'follower', peer: UNPROVEN }, 'ask'],
   ['a catch-up fails if the leader lacks them', { fault: 'catchUp', peer: 'lacks' }, 'mark'],
   ['a leader cannot catch up', { fault: 'catchUp', role: 'leader' }, 'mark'],
@@ -103,7 +103,7 @@ it.each([
   ['a handover keeps no others', { fault: 'divergence', peer: 'has' }, 'truncate'],
   ['a cut of the cleaned part is remembered', { fault: 'cleanedCut' }, 'mark'],
   ['so is a cut of what a leader may have compacted', { fault: 'committedCut', compaction: 'policy' }, 'mark'],
-  ['other cuts need no copy', { fault: 'committedCut', compaction: ['cleaned', 'former', 'gaps', 'never'] }, 'proceed'],
+  ['other cuts need no copy', { fault: 'committedCut', compaction: ['former', 'gaps', 'never'] }, 'proceed'],
   ['a marked follower copies the log', { fault: 'needsCopy', role: 'follower', storage: 'local' }, 'copy'],
 ])('%s', (_promise, where, action) => {
   const cases = ALL.filter((facts) => Object.entries(where).every(([fact, values]) => [values].flat().includes(facts[fact])));

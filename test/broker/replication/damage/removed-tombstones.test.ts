@@ -243,6 +243,15 @@ it.each([false, true])(
   },
 );
 
+it('a follower that knows of a former policy copies from a leader that states nothing', () => {
+  const cluster = withDeletedKey();
+  turnOffCompaction(cluster, 2);
+  vi.spyOn(cluster.log(2), 'compaction', 'get').mockReturnValue('never');
+  cluster.restart(1);
+  cluster.awaitInSync();
+  expect(offsetsBelow(cluster, 1, 6)).toEqual([3]);
+});
+
 describe('a follower also copies from a leader that has only copied the compacted log', () => {
   /** Brokers 2 and 5 are stopped, and have the key `gone` at offset 0. */
   function withStoppedPair(append: (cluster: DamageCluster, key: string) => void): DamageCluster {
