@@ -143,8 +143,8 @@ const quick = defineConfig({
     setupFiles: [CLEAN_UP, SHARED_SETUP],
     maxWorkers: '100%',
     include: [
-      'test/{base,protocol,broker}/**/*.test.ts',
-      'test/*/core/**/*.test.ts',
+      'test/{base,protocol,broker}/**/*.test.{js,ts}',
+      'test/*/core/**/*.test.{js,ts}',
       'test/{tidy,manual/docs}.test.ts',
     ],
     exclude: [...ALONE, ...EXCLUDED, 'test/broker/{admin,damage,recorder,runtime}/**'],

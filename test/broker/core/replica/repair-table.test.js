@@ -70,7 +70,7 @@ const [UNPROVEN, FAILED] = [
 ];
 
 // biome-ignore format: one promise in each line.
-it.each([
+const PROMISES = [
   ['a leader reports each loss that it keeps', { fault: ['gap', ...SHORT, 'needsCopy'], role: 'leader' }, 'report'],
   ['a follower keeps the records after a gap until its leader serves', { fault: 'gap', role: 'follower', peer: [...UNPROVEN, 'lacks'] }, 'wait'],
   ['it then sets them aside', { fault: 'gap', role: 'follower', peer: 'has' }, 'setAside'],
@@ -82,15 +82,17 @@ it.each([
   ['a follower never gives up its start', { fault: 'lostStart', role: 'follower', storage: 'local', peer: ['pending', 'has', ...FAILED] }, 'fetch'],
   ['a leader asks until every replica has answered', { fault: 'lostStart', role: 'leader', storage: 'local', peer: ['pending', 'unsure'] }, 'ask'],
   ['it gives up what no replica has', { fault: 'lostStart', role: 'leader', storage: 'local', peer: 'lacks' }, 'report'],
-  ['what a replica has is fetched', { fault: ['lostStart', 'damage'], storage: 'local', peer: 'has' }, 'fetch'],
-  ['damage is fetched before readers get a lasting error', { fault: 'damage', peer: 'pending' }, 'fetch'],
+  ['what a replica has is fetched', { fault: 'lostStart', storage: 'local', peer: 'has' }, 'fetch'],
+  ['damage is fetched before readers get a lasting error', { fault: 'damage', peer: ['pending', 'has'] }, 'fetch'],
   ['damage without a copy is reported', { fault: 'damage', peer: ['none', ...FAILED] }, 'report'],
   ['a leader yields once the repair has failed', { fault: 'stuckFollower', peer: FAILED }, 'yield'],
   ['it does not yield earlier', { fault: 'stuckFollower', peer: ['none', 'pending', 'has'] }, 'wait'],
   ['producers wait while a replica may supply their batches', { fault: 'producerState', peer: ['pending', 'unsure', 'has'] }, 'hold'],
   ['they do not wait in vain', { fault: 'producerState', peer: ['none', 'lacks'] }, 'proceed'],
-  ['a proof spares the follower all work', { fault: [...SKIPS, 'catchUp', 'unreturned'], role: 'follower', peer: 'has' }, 'proceed'],
-  ['a tiered log is never copied afresh', { fault: [...SKIPS, 'needsCopy'], role: 'follower', storage: 'tiered' }, 'proceed'],
+  ['a catch-up continues if the leader has its records', { fault: 'catchUp', role: 'follower', peer: 'has' }, 'proceed'],
+  ['a proof or a returned record needs no report', { fault: [...SKIPS, 'unreturned'], peer: 'has' }, 'proceed'],
+  ['the tier covers skipped offsets', { fault: SKIPS, storage: 'tiered' }, 'proceed'],
+  ['a tiered log is never copied afresh', { fault: 'needsCopy', role: 'follower', storage: 'tiered' }, 'proceed'],
   ['no marker is skipped without a proof', { fault: 'skippedMarker', storage: 'local', peer: [...UNPROVEN, 'lacks'] }, 'copy'],
   ['a compacted log skips no tombstone without a proof', { fault: 'skippedKeys', storage: 'local', compaction: ['policy', 'former'], peer: UNPROVEN }, 'copy'],
   ['a stated compaction counts whatever the policy is', { fault: 'skippedKeys', storage: 'local', peer: 'lacks' }, 'copy'],
@@ -105,9 +107,18 @@ it.each([
   ['so is a cut of what a leader may have compacted', { fault: 'committedCut', compaction: 'policy' }, 'mark'],
   ['other cuts need no copy', { fault: 'committedCut', compaction: ['former', 'gaps', 'never'] }, 'proceed'],
   ['a marked follower copies the log', { fault: 'needsCopy', role: 'follower', storage: 'local' }, 'copy'],
-])('%s', (_promise, where, action) => {
-  const cases = ALL.filter((facts) => Object.entries(where).every(([fact, values]) => [values].flat().includes(facts[fact])));
-  expect([...new Set(cases.map((facts) => rowsOf(facts)[0].at(-1)))]).toEqual([action]);
+];
+const isIn = (where) => (facts) =>
+  Object.entries(where).every(([fact, values]) => [values].flat().includes(facts[fact]));
+
+it.each(PROMISES)('%s', (_promise, where, action) => {
+  const actions = ALL.filter(isIn(where)).map((facts) => rowsOf(facts)[0].at(-1));
+  expect([...new Set(actions)]).toEqual([action]);
+});
+
+it('a promise covers each combination, so that no cell can change unnoticed', () => {
+  const open = ALL.filter((facts) => !PROMISES.some(([, where]) => isIn(where)(facts)));
+  expect(open.slice(0, 3)).toEqual([]);
 });
 
 describe('the evidence', () => {
