@@ -7,23 +7,11 @@ import type { Environment } from '../../platform/config/config-sources.ts';
 
 type Words = readonly string[];
 
-export type RpkCommand = {
-  /** The `odradek` command that does the work, or that takes over if the arguments have one of its own options. */
-  readonly own?: Words;
-  /** The description of each option, by its flags in the notation of commander. */
-  readonly options: { readonly [flags: string]: string };
-  /** Other options that the interpreter passes on. */
-  readonly passed?: Words;
-};
+/** The description of each option of a command, by its flags in the notation of commander. */
+type RpkOptions = { readonly [flags: string]: string };
 
 const CONFIG_OPTION = { '--config <key=value>': 'set a topic config; may be repeated' };
-/** Scripts of earlier releases could give any of these to the two commands that describe the cluster. */
-const IGNORED_FOR_CLUSTER: Words =
-  `-H -c -e -f -g -k -n -o -p -r -w -z --acks --compression --delete
-  --exit-when-healthy --format --group --header --if-not-exists --key --meta-only --num --offset --partition
-  --partitions --pretty-print --read-committed --regex --replicas --set --topic-config --watch`.split(
-    /\s+/,
-  );
+const FORMAT_OPTION = { '--format <format>': 'only text is supported' };
 const BOOLEAN = /^(?:1|0|t|f|true|false)$/i;
 const TRUE = /^[1t]/i;
 const ALIASES: ReadonlyMap<string, string> = new Map([
@@ -32,90 +20,66 @@ const ALIASES: ReadonlyMap<string, string> = new Map([
   ['cluster status', 'cluster info'],
 ]);
 
-export const RPK_COMMANDS: ReadonlyMap<string, RpkCommand> = new Map(
-  Object.entries<RpkCommand>({
+export const RPK_COMMANDS: ReadonlyMap<string, RpkOptions> = new Map(
+  Object.entries<RpkOptions>({
     'cluster health': {
-      options: {
-        '-e, --exit-when-healthy': 'wait until the cluster is healthy',
-        '-w, --watch': 'has no effect',
-      },
-      passed: IGNORED_FOR_CLUSTER,
+      '-e, --exit-when-healthy': 'wait until the cluster is healthy',
+      '-w, --watch': 'has no effect',
+      ...FORMAT_OPTION,
     },
-    'cluster info': { options: {}, passed: IGNORED_FOR_CLUSTER },
-    'cluster config set': { options: { '--no-confirm': 'has no effect' }, passed: ['--'] },
+    'cluster info': { '-c, --print-cluster': 'has no effect', ...FORMAT_OPTION },
+    'cluster config set': { '--no-confirm': 'has no effect' },
     'topic create': {
-      own: ['topics', 'create'],
-      options: {
-        '-p, --partitions <count>': 'number of partitions',
-        '-r, --replicas <count>': 'replication factor',
-        '-c, --topic-config <key=value>': 'set a topic config; may be repeated',
-        '-d, --dry': 'validate the request, and create nothing',
-        '--if-not-exists': 'succeed if a topic already exists',
-        ...CONFIG_OPTION,
-      },
-      passed: ['--set'],
+      '-p, --partitions <count>': 'number of partitions',
+      '-r, --replicas <count>': 'replication factor',
+      '-c, --topic-config <key=value>': 'set a topic config; may be repeated',
+      '-d, --dry': 'validate the request, and create nothing',
+      '--if-not-exists': 'succeed if a topic already exists',
+      ...CONFIG_OPTION,
     },
-    'topic delete': { own: ['topics', 'delete'], options: {} },
+    'topic delete': {},
     'topic describe': {
-      own: ['topics', 'describe'],
-      options: {
-        '-s, --print-summary': 'print the summary',
-        '-c, --print-configs': 'print the configs',
-        '-p, --print-partitions': 'print the partitions',
-        '-a, --print-all': 'print all three sections',
-      },
+      '-s, --print-summary': 'print the summary',
+      '-c, --print-configs': 'print the configs',
+      '-p, --print-partitions': 'print the partitions',
+      '-a, --print-all': 'print all three sections',
     },
-    'topic list': {
-      own: ['topics', 'list'],
-      options: { '-i, --internal': 'include internal topics' },
-    },
+    'topic list': { '-i, --internal': 'include internal topics' },
     'topic alter-config': {
-      own: ['topics', 'alter'],
-      options: {
-        '-s, --set <key=value>': 'set a config; may be repeated',
-        '-d, --delete <key>': 'reset a config to its default; may be repeated',
-        '--no-confirm': 'has no effect',
-        ...CONFIG_OPTION,
-      },
-      passed: ['-c', '--topic-config', '-p', '--partitions'],
+      '-s, --set <key=value>': 'set a config; may be repeated',
+      '-d, --delete <key>': 'reset a config to its default; may be repeated',
+      '--no-confirm': 'has no effect',
+      ...CONFIG_OPTION,
     },
     'topic produce': {
-      own: ['produce'],
-      options: {
-        '-k, --key <key>': 'key for all records',
-        '-H, --header <key:value>': 'add a header; may be repeated',
-        '-p, --partition <partition>': 'target partition',
-        '-z, --compression <codec>': 'compression codec (default: snappy)',
-        '--acks <acks>': 'required acknowledgements',
-        '-f, --format <format>': "'%v\\n' or, with any separator, '%k %v\\n'",
-        '-o, --output-format <format>': 'print this for each record, with %t %p %o %k %v %d',
-        '-Z, --tombstone': 'produce an empty value as null',
-        '--allow-auto-topic-creation': 'ask the broker to create a missing topic',
-      },
-      passed: ['-e'],
+      '-k, --key <key>': 'key for all records',
+      '-H, --header <key:value>': 'add a header; may be repeated',
+      '-p, --partition <partition>': 'target partition',
+      '-z, --compression <codec>': 'compression codec (default: snappy)',
+      '--acks <acks>': 'required acknowledgements',
+      '-f, --format <format>': "'%v\\n' or, with any separator, '%k %v\\n'",
+      '-o, --output-format <format>': 'print this for each record, with %t %p %o %k %v %d',
+      '-Z, --tombstone': 'produce an empty value as null',
+      '--allow-auto-topic-creation': 'ask the broker to create a missing topic',
     },
     'topic consume': {
-      own: ['consume'],
-      options: {
-        '-o, --offset <offset>': 'start (default), end, N, +N, -N, [N]:end, [N]:M or @TIME[:TIME]',
-        '-n, --num <count>': 'exit after this many records; 0 sets no limit',
-        '-f, --format <format>': 'json (default), or a text with %t %p %o %k %v %d',
-        '-p, --partitions <list>': 'consume only these partitions; may be repeated',
-        '-g, --group <group>': 'join this consumer group and commit offsets',
-        '-b, --balancer <name>': 'with --group: only range is supported',
-        '--fetch-max-wait <duration>': 'how long a fetch may wait for records',
-        '--fetch-max-bytes <bytes>': 'size limit of a fetch',
-        '--fetch-max-partition-bytes <bytes>': 'size limit of a partition in a fetch',
-        '-r, --regex': 'the topics are regular expressions',
-        '--read-committed': 'skip the records of aborted and open transactions',
-        '--meta-only': 'in JSON, print the size of each value instead of the value',
-        '--pretty-print': 'print JSON on several lines (default)',
-        '--no-pretty-print': 'print JSON on one line; also --pretty-print=false',
-      },
-      passed: ['-e', '-k', '--key', '--partition'],
+      '-o, --offset <offset>': 'start (default), end, N, +N, -N, [N]:end, [N]:M or @TIME[:TIME]',
+      '-n, --num <count>': 'exit after this many records; 0 sets no limit',
+      '-f, --format <format>': 'json (default), or a text with %t %p %o %k %v %d',
+      '-p, --partitions <list>': 'consume only these partitions; may be repeated',
+      '-g, --group <group>': 'join this consumer group and commit offsets',
+      '-b, --balancer <name>': 'with --group: only range is supported',
+      '--fetch-max-wait <duration>': 'how long a fetch may wait for records',
+      '--fetch-max-bytes <bytes>': 'size limit of a fetch',
+      '--fetch-max-partition-bytes <bytes>': 'size limit of a partition in a fetch',
+      '-r, --regex': 'the topics are regular expressions',
+      '--read-committed': 'skip the records of aborted and open transactions',
+      '--meta-only': 'in JSON, print the size of each value instead of the value',
+      '--pretty-print': 'print JSON on several lines (default)',
+      '--no-pretty-print': 'print JSON on one line; also --pretty-print=false',
     },
-    'group list': { own: ['groups', 'list'], options: {} },
-    'group describe': { own: ['groups', 'describe'], options: {} },
+    'group list': {},
+    'group describe': {},
   }),
 );
 
@@ -126,14 +90,8 @@ export function parseRpk(args: Words, env: Environment): RpkArguments {
   const name = others.slice(0, length).join(' ');
   const command = ALIASES.get(name) ?? name;
   const syntax = RPK_COMMANDS.get(command);
-  const parsed = parseOptions(others.slice(length), Object.keys(syntax?.options ?? {}));
-  return {
-    ...addresses,
-    ...parsed,
-    command,
-    isSupported: syntax !== undefined,
-    foreign: parsed.foreign.filter((it) => !syntax?.passed?.includes(it)),
-  };
+  const parsed = parseOptions(others.slice(length), Object.keys(syntax ?? {}));
+  return { ...addresses, ...parsed, command, isSupported: syntax !== undefined };
 }
 
 /** Extracts the addresses of the Kafka API and the admin API from rpk's options and environment variables. */
@@ -184,20 +142,20 @@ function parseOptions(
       items.push(word);
       operands.push(word);
     } else if (name === undefined || isFile || (equals && !takesValue && !BOOLEAN.test(attached))) {
-      foreign.push(flag);
+      if (flag !== '--') foreign.push(flag);
       const hasValue = word === flag && rest[0]?.startsWith('-') === false;
       const following = rest.splice(0, flag === '--' ? rest.length : Number(hasValue));
       items.push(word, ...following);
       if (flag === '--') operands.push(...following);
     } else if (takesValue) {
       if (word === flag) rest.shift();
-      items.push({ name, flag, value });
+      items.push({ name, value });
     } else if (!equals || TRUE.test(attached)) {
-      items.push({ name, flag });
+      items.push({ name });
       if (!equals && attached) rest.unshift(`-${attached}`);
     } else {
       items = items.filter((it) => typeof it === 'string' || it.name !== name);
-      if (find(negated(name))) items.push({ name: negated(name), flag });
+      if (find(negated(name))) items.push({ name: negated(name) });
     }
   }
   return { items, operands, foreign };

@@ -41,11 +41,6 @@ export function unescaped(format: string): ByteText {
   return withEscapes(toByteText(format));
 }
 
-/** Returns whether `--format` is meant for `odradek consume`: rpk has no token `%s`. */
-export function isOwnFormat(format: string): boolean {
-  return format.replaceAll('%%', '').includes('%s');
-}
-
 /** Translates a format for printing records. */
 export function kcatFormat(format: string, option: string = '--format'): string {
   return format.replace(/\\(?:x25|.)|%(.?)(\{[^}]*\}?)?/gs, (whole, token: string, modifier) => {

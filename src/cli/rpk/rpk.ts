@@ -2,15 +2,12 @@
 import { Command, type OptionValues } from 'commander';
 import { UserError } from '../../base/user-error.ts';
 import { readLocalBroker } from '../../containers/image/runtime/local-broker.ts';
-import { type RpkArguments, rpkWord } from '../../containers/shell/tool-syntax.ts';
-import { collect, connectionOptions } from '../client-command.ts';
+import { rpkWord } from '../../containers/shell/tool-syntax.ts';
+import { collect } from '../client-command.ts';
 import { findBootstrapServers } from '../client-options.ts';
 import { findProjectBroker, isBrokerAmbiguous, surveyProject } from '../default-broker.ts';
-import { findUnknownOption } from './missing-options.ts';
-import { namesFile, ownArguments } from './own-options.ts';
 import { connectionWords, securityOf } from './rpk-security.ts';
 import { parseRpk, RPK_COMMANDS } from './rpk-syntax.ts';
-import { isOwnFormat } from './rpk-values.ts';
 
 type Words = readonly string[];
 
@@ -19,11 +16,18 @@ type Action = (topics: string[], options: OptionValues) => Promise<void>;
 /** The commands whose output differs from that of their `odradek` equivalent, each with its operands. */
 const IMITATED: { readonly [command: string]: readonly [string, () => Promise<Action>] } = {
   'topic create': ['<topics...>', async () => (await import('./topics.ts')).createAsRpk],
-  'topic produce': ['<topic...>', async () => (await import('./topic-produce.ts')).produceAsRpk],
+  'topic produce': ['<topic>', async () => (await import('./topic-produce.ts')).produceAsRpk],
   'topic list': ['[topics...]', async () => (await import('./topics.ts')).listAsRpk],
   'topic describe': ['[topics...]', async () => (await import('./topics.ts')).describeAsRpk],
   'topic alter-config': ['<topics...>', async () => (await import('./topics.ts')).alterAsRpk],
   'topic consume': ['<topics...>', async () => (await import('./topic-consume.ts')).consumeAsRpk],
+};
+
+/** The commands that an `odradek` command carries out. */
+const DELEGATED: { readonly [command: string]: Words } = {
+  'topic delete': ['topics', 'delete'],
+  'group list': ['groups', 'list'],
+  'group describe': ['groups', 'describe'],
 };
 
 export async function runRpk(
@@ -32,7 +36,6 @@ export async function runRpk(
 ): Promise<void> {
   const args = parseRpk(words, process.env);
   const { brokers, admin, command } = args;
-  const security = securityOf(args.settings);
   if (command === 'redpanda start') {
     const { startAsRedpanda } = await import('../start/container.ts');
     return startAsRedpanda(args.others.slice(2));
@@ -45,14 +48,19 @@ export async function runRpk(
   const named = brokers ?? findBootstrapServers(process.env);
   if (named === undefined) surveyProject('--brokers');
   // An admin address needs no choice among the project's brokers.
-  const asksAdmin = /^cluster (?:health|config)/.test(command) && admin !== undefined;
+  const usesAdminApi = /^cluster (?:health|config)/.test(command);
+  const asksAdmin = usesAdminApi && admin !== undefined;
   // The file of a container's broker outlives `start --container` on a host, so the project's broker comes first.
   const isOfProject =
     named === undefined &&
     ((asksAdmin && isBrokerAmbiguous()) || findProjectBroker() !== undefined);
   const local = isOfProject ? undefined : readLocalBroker()?.bootstrapServer;
-  const connection = { bootstrapServer: named ?? local, ...security };
-  if (syntax.own === undefined) {
+  // Redpanda's tool sends these commands to the admin API. The container's own broker needs no login for them.
+  const variables = usesAdminApi && named === undefined && local !== undefined ? {} : process.env;
+  const connection = { bootstrapServer: named ?? local, ...securityOf(args.settings, variables) };
+  if (command.startsWith('cluster ')) {
+    const format = args.items.map(rpkWord).find((it) => /^--format=(?!text$)/.test(it));
+    if (format !== undefined) throw new UserError(`rpk ${command} ${format} is not supported`);
     const { printCluster, printHealth, setProperty } = await import('./cluster.ts');
     if (command === 'cluster info') return printCluster(connection);
     // The container's own broker has an admin port only if `rpk redpanda start` has started it.
@@ -62,37 +70,15 @@ export async function runRpk(
     const waits = args.items.map(rpkWord).includes('--exit-when-healthy');
     return printHealth(adminHosts, connection, waits);
   }
-  // The address comes first, so that an option whose value is missing cannot take it as the value.
-  const imitated = [...connectionWords(connection), ...args.items.map(rpkWord)];
-  // The `odradek` command would report an option of rpk in place of the unknown one.
-  const isImitated =
-    Object.hasOwn(IMITATED, command) &&
-    (findUnknownOption(args) !== undefined || !isOwnSyntax(args, imitated));
-  if (isImitated) await newCommand(command).parseAsync(imitated, { from: 'user' });
-  else await runOwn([...syntax.own, ...connectionWords(connection), ...ownArguments(args)]);
-}
-
-function newCommand(name: string): Command {
-  const [operands, load] = IMITATED[name]!;
-  const command = connectionOptions(new Command(`rpk ${name}`));
-  for (const [given, description] of Object.entries(RPK_COMMANDS.get(name)!.options)) {
-    // `parseRpk` has replaced the short names, and here `-b` belongs to `--bootstrap-server`.
-    const flags = given.replace(/^-b, /, '');
-    if (flags !== given) command.options.find((it) => it.short === '-b')!.hideHelp();
-    if (description.endsWith('may be repeated')) command.option(flags, description, collect, []);
-    else command.option(flags, description);
+  const delegate: Action = async (names) =>
+    void (await runOwn([...DELEGATED[command]!, ...connectionWords(connection), '--', ...names]));
+  const [operands, load] = IMITATED[command] ?? ['[names...]', async () => delegate];
+  const parser = new Command(`rpk ${command}`).exitOverride().argument(operands);
+  for (const [flags, description] of Object.entries(syntax)) {
+    if (description.endsWith('may be repeated')) parser.option(flags, description, collect, []);
+    else parser.option(flags, description);
   }
-  return command
-    .exitOverride()
-    .argument(operands)
-    .action(async (topics, options) => (await load())(topics, options));
-}
-
-/** Returns whether the arguments are meant for the `odradek` command: they have an option or a format that rpk lacks. */
-function isOwnSyntax({ command: name, items }: RpkArguments, words: string[]): boolean {
-  const command = newCommand(name);
-  const { operands, unknown } = command.parseOptions(words);
-  const hasOwnOption = unknown.some((it) => it !== '-h' && it !== '--help');
-  if (name !== 'topic produce') return hasOwnOption || isOwnFormat(command.opts()['format'] ?? '');
-  return hasOwnOption || operands.length > 1 || items.some(namesFile);
+  await parser
+    .action(async (names, options) => (await load())([names].flat(), { ...options, ...connection }))
+    .parseAsync(args.items.map(rpkWord), { from: 'user' });
 }

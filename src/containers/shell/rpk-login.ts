@@ -10,11 +10,11 @@ type Words = readonly string[];
 /** The client finds the mechanism itself. */
 const LOGIN_OPTION = /^(?:-X[= ]?|--)(user|pass|password|sasl[.-]mechanism)(?:=(.*))?$/s;
 
-/** Separates the login, as `NAME:PASSWORD`, from the other words. */
+/** Separates the login from the other words. */
 export function takeLogin(
   args: Words,
   { environment }: Process,
-): { login: string | undefined; rest: Words } {
+): { login: { user: string; password: string } | undefined; rest: Words } {
   let user = environment.get('RPK_USER');
   let password = environment.get('RPK_PASS') ?? '';
   const rest: string[] = [];
@@ -26,7 +26,7 @@ export function takeLogin(
     else if (name === 'user') user = value;
     else if (name.startsWith('pass')) password = value;
   }
-  return { login: user ? `${user}:${password}` : undefined, rest };
+  return { login: user ? { user, password } : undefined, rest };
 }
 
 /** Runs `rpk security user create` or its older name, and returns null for any other command. */
@@ -64,7 +64,7 @@ export async function createRpkUser(args: Words, process: Process): Promise<numb
   const code = await curl(
     [
       '--fail-with-body',
-      ...(login ? [`--user=${login}`] : []),
+      ...(login ? [`--user=${login.user}:${login.password}`] : []),
       '--json',
       body,
       `${address}/v1/security/users`,

@@ -23,8 +23,6 @@ type KafkaToolArguments = {
 export type RpkOption = {
   /** The long name, such as `--set`. */
   readonly name: string;
-  /** The name as it was written. */
-  readonly flag: string;
   readonly value?: string | undefined;
 };
 
@@ -42,7 +40,7 @@ export type RpkArguments = {
   /** What follows the command's name: the known options, and all other words as they were written. */
   readonly items: readonly (RpkOption | string)[];
   readonly operands: Words;
-  /** The unknown options. They may be those of an `odradek` command, and name a file or a server. */
+  /** The unknown options. */
   readonly foreign: Words;
 };
 

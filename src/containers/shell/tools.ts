@@ -94,7 +94,6 @@ export async function runRpkTool(args: Words, process: Process): Promise<number>
   if (!isSupported) throw unsupported(`rpk ${command}`);
   if (settings.size > 0) throw unsupported(`rpk -X ${[...settings.keys()][0]}`);
   if (foreign.length > 0) throw unsupported(`rpk ${foreign[0]}`);
-  // With long names, `odradek produce` cannot take `-f` for a file.
   const words = [...command.split(' '), ...items.map(rpkWord)];
   if (admin !== undefined && brokers === undefined && ownListeners(process).length === 0)
     return runOdradek(['rpk', ...words, '-X', `admin.hosts=${admin}`], [], '', process);
@@ -104,10 +103,9 @@ export async function runRpkTool(args: Words, process: Process): Promise<number>
   // The real `rpk` always asks the admin API for the health, which needs no Kafka login.
   if (command === 'cluster health' && /SASL|SSL/.test(securityProtocol))
     words.push('-X', `admin.hosts=${admin ?? parseServers(servers)[0]!.host}`);
-  else if (login !== undefined && securityProtocol.startsWith('SASL')) {
-    if (command.startsWith('cluster')) throw unsupported(`rpk ${command} -X user`);
-    words.push(`--user=${login}`);
-  } else if (takeLogin(args, { ...process, environment: new Map() }).login !== undefined)
+  else if (login !== undefined && securityProtocol.startsWith('SASL'))
+    words.push('-X', `user=${login.user}`, '-X', `pass=${login.password}`);
+  else if (takeLogin(args, { ...process, environment: new Map() }).login !== undefined)
     throw unsupported('rpk -X user');
   if (/^topic (?:create|produce)$/.test(command))
     process.onTopicUse?.({ names: operands, kafka, isWrite: true });

@@ -1,5 +1,4 @@
 /** Tests the commands that the health checks and set-up steps of Compose files run. */
-import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { runCommandLine } from '../../../src/cli/command-line.ts';
 import { readLocalBroker } from '../../../src/containers/image/runtime/local-broker.ts';
@@ -11,7 +10,10 @@ import { runCommand } from '../run-command.ts';
 vi.mock('../../../src/containers/image/runtime/local-broker.ts');
 
 // Without an address, `rpk` would prefer a broker that another test has started in this directory.
-vi.mock('../../../src/start/project/broker-entries.ts', () => ({ readBrokerEntries: () => [] }));
+vi.mock('../../../src/start/project/broker-entries.ts', () => ({
+  readBrokerEntries: () => [],
+  readCrashedEntries: () => [],
+}));
 vi.mock('../../../src/platform/net/listen.ts', { spy: true });
 
 let broker: Broker;
@@ -154,8 +156,6 @@ describe('rpk', () => {
   it.each([
     ['--offset start --num 2 --format %v\\n', 'first\nsécond\n'],
     ['-o :end -f %o=%k;', '0=k;1=k;'],
-    ['--from-beginning --exit', 'first\nsécond\n'],
-    ['-o beginning --num 1 -f %s;', 'first;'],
     ['-o -1 -n=1 -f %t/%p/%o', 'events/0/1'],
     [
       '-o 1:end --pretty-print=false --meta-only',
@@ -165,15 +165,7 @@ describe('rpk', () => {
     expect(await run(`rpk topic consume events ${options}`)).toEqual(expected);
   });
 
-  it('rpk topic produce -f takes a file, as odradek produce does', async () => {
-    await run('rpk topic create files');
-    await run(`rpk topic produce files -f ${import.meta.filename}`);
-    expect(await run('rpk topic consume files -n 1 -f %v')).toBe(
-      readFileSync(import.meta.filename, 'utf8'),
-    );
-  });
-
-  it.each(['-o 5:1', '-f %v{hex}'])('rpk topic consume refuses %s', async (options) => {
+  it.each(['-o 5:1', '-f %v{hex}', '-f %s'])('rpk topic consume refuses %s', async (options) => {
     await expect(run(`rpk topic consume events ${options}`)).rejects.toThrow('is not supported');
   });
 });
@@ -266,7 +258,7 @@ describe("rpk's topic commands", () => {
     await run('rpk topic create hyphens');
     await run('rpk topic produce hyphens -k -a', 'one\n');
     await run('rpk topic produce hyphens -k b', 'two\n');
-    expect(await run('rpk topic consume hyphens -x --key=-a -f %s')).toBe('one');
+    expect(await run('rpk topic consume hyphens -o :end -f %k=%v;')).toBe('-a=one;b=two;');
   });
 
   it('rpk topic describe names the option that it lacks, and not one that it has', async () => {
@@ -275,13 +267,20 @@ describe("rpk's topic commands", () => {
     expect(stderr).toContain("unknown option '--format'");
   });
 
-  it("rpk's topic commands still take the options of odradek's", async () => {
-    await run('rpk topic alter-config fines -p 3 --set flush.ms=8 -c flush.messages=5');
-    const [topic] = JSON.parse(await run('rpk topic describe fines --json'));
-    expect(topic.configs).toMatchObject({ 'flush.ms': '8', 'flush.messages': '5' });
-    expect(JSON.parse(await run('rpk topic list --json'))).toContainEqual(
-      expect.objectContaining({ name: 'fines', partitions: 3 }),
-    );
+  it.each([
+    ['topic list', '--json'],
+    ['topic consume loans', '--from-beginning'],
+    ['topic delete loans', '--json'],
+    ['group list', '--command-config'],
+    ['topic describe loans', '--bootstrap-server'],
+  ])("rpk %s refuses odradek's option %s", async (command, option) => {
+    const words = `rpk ${command} ${option}`.split(' ');
+    const { stderr } = await runCommand(words, [], runCommandLine);
+    expect(stderr).toContain(`unknown option '${option}'`);
+  });
+
+  it('rpk cluster info refuses a format other than text', async () => {
+    await expect(run('rpk cluster info --format json')).rejects.toThrow('is not supported');
   });
 });
 

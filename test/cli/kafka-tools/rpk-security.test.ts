@@ -1,5 +1,5 @@
-/** `odradek rpk` applies the credentials and the TLS settings of its `-X` options. */
-import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+/** `odradek rpk` applies the credentials and the TLS settings of its `-X` options and its variables. */
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { runCommandLine } from '../../../src/cli/command-line.ts';
 import { type Broker, startBroker } from '../../../src/index.ts';
 import { runCommand } from '../run-command.ts';
@@ -27,6 +27,17 @@ it('authenticates over TLS', async () => {
   expect(await rpk('cluster info', ...settings)).toContain('BROKERS');
   expect(await rpk('cluster health', ...settings)).toMatch(/^Healthy: +true/m);
   await expect(rpk('topic list', ...settings, 'pass=wrong')).rejects.toThrow(/authentication/i);
+});
+
+it.each([
+  ['RPK_USER', 'RPK_PASS', 'RPK_TLS_CA'],
+  ['REDPANDA_SASL_USERNAME', 'REDPANDA_SASL_PASSWORD', 'REDPANDA_TLS_TRUSTSTORE'],
+])('authenticates with %s, %s and %s, unless -X overrides them', async (user, pass, ca) => {
+  onTestFinished(() => void vi.unstubAllEnvs());
+  vi.stubEnv(user, 'alice').stubEnv(pass, 'a=b:c').stubEnv(ca, broker.tls!.caFile);
+  expect(await rpk('topic create variables')).toMatch(/^variables +OK/m);
+  expect(await rpk('topic delete variables')).toContain('variables');
+  await expect(rpk('topic list', 'pass=wrong')).rejects.toThrow(/authentication/i);
 });
 
 it('sends no plaintext request if TLS is enabled', async () => {

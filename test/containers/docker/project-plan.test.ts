@@ -170,7 +170,7 @@ it.each([
 
 it.each([
   'rpk topic alter-config a b -s k=v -d k --no-confirm; rpk topic describe a -pc',
-  'O="--topic-config a=b -p 1"; rpk topic create a $$O --config c=d; rpk topic list --json',
+  'O="--topic-config a=b -p 1"; rpk topic create a $$O --config c=d; rpk topic list -i',
   `rpk topic consume a -o $$1 -f '%k - %v' -n1; rpk topic produce a -k -x`,
   'rpk cluster config set auto_create_topics_enabled false --api-urls kafka:9644',
 ])("replaces Redpanda's set-up container %s", (script) => {

@@ -183,16 +183,12 @@ describe('exec', () => {
     },
   );
 
-  it.each([
-    'cluster health --format text',
-    'cluster info --format text',
-    'cluster info --watch',
-    'cluster health -r',
-    'topic produce t -e hex < /dev/null',
-    'topic consume t -n 0 -e hex',
-  ])('rpk %s is passed on', async (words) => {
-    expect(await run.exec(shared, `rpk ${words}`)).toMatchObject({ code: 0 });
-  });
+  it.each(['cluster health --format text', 'cluster info --format text', 'cluster info -c'])(
+    'rpk %s is passed on',
+    async (words) => {
+      expect(await run.exec(shared, `rpk ${words}`)).toMatchObject({ code: 0 });
+    },
+  );
 
   it.each(['--key=', '-k=', '--partition --partitions='])(
     "the value of rpk's %s is not taken for an option that names the host's file",
