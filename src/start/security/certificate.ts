@@ -3,7 +3,6 @@
  * the broker after a restart. Apache Kafka ignores these files, because it scans only subdirectories.
  */
 
-import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { UserError } from '../../base/user-error.ts';
@@ -39,8 +38,7 @@ export function openCertificate(options: NodeOptions, isStored: boolean): OpenCe
   }
   prepareDefaultDataDir([directory], options);
   try {
-    const earlier = nodeProperties(options).has('log.dirs') ? null : findEarlier(names);
-    const { certificate, caFile } = loadOrCreateIn(directory, names, earlier);
+    const { certificate, caFile } = loadOrCreateIn(directory, names);
     return { certificate, tls: { ca: certificate.ca, caFile }, close: () => {} };
   } catch (error) {
     throw directoryError('log.dirs', [directory], error);
@@ -56,51 +54,24 @@ function findDataDir(options: NodeOptions): string | null {
 
 type StoredCertificate = { readonly certificate: LocalCertificate; readonly caFile: string };
 
-function filesIn(directory: string): [ca: string, certificate: string, key: string] {
-  const at = (name: string): string => join(directory, name);
-  return [at('ca.pem'), at('broker-certificate.pem'), at('broker-key.pem')];
-}
-
-function loadUsable(directory: string, names: readonly string[]): StoredCertificate | null {
-  const files = filesIn(directory);
-  if (!files.every((file) => existsSync(file))) return null;
-  const [ca = '', certificate = '', key = ''] = files.map((file) => readFileSync(file, 'utf8'));
-  const kept = { ca, certificate, key };
-  return isUsable(kept, names, wallMs()) ? { certificate: kept, caFile: files[0] } : null;
-}
-
-/** Returns the certificate that an earlier release has generated in the working directory, as it did without `log.dirs`. */
-function findEarlier(names: readonly string[]): StoredCertificate | null {
-  try {
-    const stored = loadUsable(resolve(), names);
-    if (stored === null || !isGenerated(stored.certificate.ca)) return null;
-    const { certificate, key } = stored.certificate;
-    return new X509Certificate(certificate).checkPrivateKey(createPrivateKey(key)) ? stored : null;
-  } catch {
-    // A user's files of these names can have any content and permissions.
-    return null;
+function loadOrCreateIn(directory: string, names: readonly string[]): StoredCertificate {
+  const caFile = join(directory, 'ca.pem');
+  const certificateFile = join(directory, 'broker-certificate.pem');
+  const keyFile = join(directory, 'broker-key.pem');
+  const files = [caFile, certificateFile, keyFile];
+  if (files.every((file) => existsSync(file))) {
+    const [ca = '', certificate = '', key = ''] = files.map((file) => readFileSync(file, 'utf8'));
+    const stored = { ca, certificate, key };
+    if (isUsable(stored, names, wallMs())) return { certificate: stored, caFile };
   }
-}
-
-/** Clients trust the `earlier` certificate, unless a CA has been generated in `directory` since. */
-function loadOrCreateIn(
-  directory: string,
-  names: readonly string[],
-  earlier: StoredCertificate | null,
-): StoredCertificate {
-  const stored = loadUsable(directory, names);
-  if (stored !== null) return stored;
-  const [caFile, certificateFile, keyFile] = filesIn(directory);
-  const trusted = hasContent(caFile) && isGenerated(readFileSync(caFile, 'utf8')) ? null : earlier;
   const foreign = findForeignFile([caFile, certificateFile], keyFile);
   if (foreign !== undefined) {
-    if (trusted !== null) return trusted;
     throw new UserError(
       `--tls would overwrite ${foreign}, which Odradek did not generate: move that file, or choose another --data-dir`,
     );
   }
   makeDirectories(directory);
-  const made = trusted?.certificate ?? newLocalCertificate(names, wallMs());
+  const made = newLocalCertificate(names, wallMs());
   writeFileSync(withoutLink(certificateFile), made.certificate);
   writeFileSync(withoutLink(keyFile), made.key, { mode: 0o600 });
   writeFileSync(withoutLink(caFile), made.ca);
