@@ -1,7 +1,11 @@
 /** Chooses the broker of a client command that names none: the project's broker, or without one Kafka's default port. */
 import { UserError } from '../base/user-error.ts';
 import { findCrashed } from '../start/detached/last-start.ts';
-import { type BrokerEntry, readBrokerEntries } from '../start/project/broker-entries.ts';
+import {
+  type BrokerEntry,
+  readBrokerEntries,
+  readCrashedEntries,
+} from '../start/project/broker-entries.ts';
 import { ofNearestDirectory } from '../start/project/project-directories.ts';
 
 const HOST = '127.0.0.1';
@@ -10,7 +14,8 @@ export const DEFAULT_BOOTSTRAP_SERVERS: string = `${HOST}:${PORT}`;
 const LOCAL_ADDRESS = /(?:^|,)(?:127\.0\.0\.1|localhost|0\.0\.0\.0):/;
 
 let ofProject: readonly BrokerEntry[] = [];
-let hasCrashed = false;
+/** The command that starts the project's crashed broker again, or null if none has crashed. */
+let restartCommand: string | null = null;
 let addressOption = '-b';
 
 /** Looks for the project's brokers. It runs once before a client command, whose `option` names a broker. */
@@ -19,7 +24,9 @@ export function surveyProject(option = '-b'): void {
   const entries = readBrokerEntries();
   ofProject = ofNearestDirectory(entries).map(withBoundAddress);
   const livePids = entries.map(({ pid }) => pid);
-  hasCrashed = ofProject.length === 0 && findCrashed(livePids, undefined).length > 0;
+  if (ofProject.length > 0) restartCommand = null;
+  else if (findCrashed(livePids, undefined).length > 0) restartCommand = 'restart';
+  else restartCommand = readCrashedEntries().length > 0 ? 'start' : null;
 }
 
 export function projectBrokers(): readonly BrokerEntry[] {
@@ -64,9 +71,9 @@ export function isBrokerAmbiguous(): boolean {
  */
 export function findProjectBroker(): BrokerEntry | undefined {
   // The default port may belong to another project.
-  if (hasCrashed) {
+  if (restartCommand !== null) {
     throw new UserError(
-      `this project's broker has failed or was killed: run odradek restart or odradek stop, or pass ${addressOption}`,
+      `this project's broker has failed or was killed: run odradek ${restartCommand} or odradek stop, or pass ${addressOption}`,
     );
   }
   if (!isBrokerAmbiguous()) return ofProject.find(hasDefaultPort) ?? ofProject[0];

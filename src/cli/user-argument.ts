@@ -1,6 +1,7 @@
 /**
  * Parses `--user alice:secret`. An omitted password comes from the environment, which keeps it out of process listings.
  */
+import { holdsSecret } from '../base/text/secrets.ts';
 import { UserError } from '../base/user-error.ts';
 
 const PASSWORD_VARIABLE = 'ODRADEK_PASSWORD';
@@ -19,14 +20,11 @@ export function parseUser(text: string, environment: NodeJS.ProcessEnv): UserAnd
   );
 }
 
-/** Matches the arguments that hold a secret by themselves: a config, or a URL with a password. */
-const SECRET =
-  /^--user=.*:|(?:pass(?:word)?s?|secret|jaas|keystore[._]key)[\w.]*=|:\/\/[^/]*:[^/]*@/is;
-
 /** Overwrites the secrets in the command line that other users see in `ps`. Windows has no way to do that. */
 export function hideSecretArguments(words: readonly string[]): void {
   const isSecret = (word: string, at: number): boolean =>
-    SECRET.test(word) || (words[at - 1] === '--user' && word.includes(':'));
+    holdsSecret(word) ||
+    ((words[at - 1] === '--user' || word.startsWith('--user=')) && word.includes(':'));
   if (process.platform === 'win32' || !words.some(isSecret)) return;
   process.title = ['odradek', ...words.map((it, at) => (isSecret(it, at) ? '***' : it))].join(' ');
 }

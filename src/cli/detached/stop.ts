@@ -5,6 +5,7 @@ import { bootstrapServersOf } from '../../start/addresses.ts';
 import { findCrashed, forgetLastStart, readLastStart } from '../../start/detached/last-start.ts';
 import { removeCrashed, stopBroker } from '../../start/detached/stop-broker.ts';
 import { noBrokerError, type Running, select, withSurvey } from '../../start/detached/survey.ts';
+import { readCrashedEntries, removeBrokerEntry } from '../../start/project/broker-entries.ts';
 import { printLine, printNote } from '../output.ts';
 
 /**
@@ -17,6 +18,7 @@ export function stopDetached(port: number | undefined, isAll: boolean): Promise<
     const livePids = [...running.map(({ status }) => status.pid), ...silent];
     // The crashed brokers of other projects can still be restarted.
     for (const { status } of findCrashed(livePids, port)) forgetLastStart(status.pid);
+    if (port === undefined) for (const { pid } of readCrashedEntries()) removeBrokerEntry(pid);
     const chosen = isAll ? running : select(running, port);
     for (const result of await Promise.allSettled(chosen.map((it) => stopOne(it, printLine)))) {
       if (result.status === 'rejected') throw result.reason;

@@ -4,8 +4,9 @@
  */
 import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { hasUrlWithPassword, holdsSecret } from '../../base/text/secrets.ts';
 import { isPrivate, keepTemporaryFile } from '../../platform/files/temporary-files.ts';
-import { readBrokerEntries } from '../project/broker-entries.ts';
+import { readBrokerEntries, removeBrokerEntry } from '../project/broker-entries.ts';
 import { privatePath } from '../project/private-directory.ts';
 import { ofNearestDirectory } from '../project/project-directories.ts';
 import {
@@ -23,8 +24,6 @@ export type LastStart = {
   readonly invocation?: Omit<Invocation, 'env'> | undefined;
 };
 
-const SECRET_CONFIG = /pass(?:word|phrase)|secret|jaas|keystore[._]key|user[._]info/i;
-const URL_WITH_PASSWORD = /:\/\/[^/]*:[^/]*@/;
 /** Matches `${env:NAME}`, whatever the provider is called. */
 const VARIABLE_REFERENCE = /\$\{[\w.-]+::?(\w+)\}/g;
 const FILE_OPTIONS = ['config', 'connectWorker', 'connect'];
@@ -54,6 +53,7 @@ export function keepLastStart(
 
 export function forgetLastStart(pid: number): void {
   rmSync(pathOf(pid), { force: true });
+  removeBrokerEntry(pid);
 }
 
 /**
@@ -88,16 +88,12 @@ export function readLastStart(pid: number): LastStart[] {
 function passwordsOf(settings: readonly string[], options: Invocation['options']): string[] {
   const configs = [...settings, ...(options['override'] as string[])];
   const withUrl = Object.keys(options).filter((name) =>
-    URL_WITH_PASSWORD.test(JSON.stringify(options[name]) ?? ''),
+    hasUrlWithPassword(JSON.stringify(options[name]) ?? ''),
   );
   const names = [
     ...((options['user'] as string[]).length > 0 ? ['--user'] : []),
-    // A value can hold further settings, as that of `KAFKA_OPTS` does.
-    ...configs
-      .filter((it) => SECRET_CONFIG.test(it.slice(0, it.lastIndexOf('='))))
-      .map((it) => it.split('=', 1)[0]!),
+    ...configs.filter(holdsSecret).map((it) => it.split('=', 1)[0]!),
     ...withUrl.map((name) => `--${name.replace(/[A-Z]/g, '-$&').toLowerCase()}`),
-    ...(settings.some((it) => URL_WITH_PASSWORD.test(it)) ? ['a setting'] : []),
   ];
   return names.map((name) => `the password of ${name}`);
 }

@@ -1,13 +1,15 @@
 /**
  * One file for each running `odradek start`, with its directory and addresses. Client commands read these files instead of
- * asking the brokers, so that a suspended broker of another project cannot delay them.
+ * asking the brokers, so that a suspended broker of another project cannot delay them. The file of a broker that has crashed
+ * stays until the next `start` or `stop` in its project.
  */
 
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isPrivate, keepTemporaryFile } from '../../platform/files/temporary-files.ts';
 import { type Announcement, bootstrapServersOf } from '../addresses.ts';
 import { privateDirectory, privatePath } from './private-directory.ts';
+import { ofNearestDirectory } from './project-directories.ts';
 
 export type BrokerEntry = {
   readonly pid: number;
@@ -44,36 +46,58 @@ export function addBrokerEntry({
       loopbackPorts,
       dockerBootstrapServers,
     };
-    const pathOf = (id: number): string => join(privateDirectory('brokers'), `${id}.json`);
-    // A killed broker counts as running until its process is reaped, which a container without an init never does.
-    for (const other of readBrokerEntries()) {
-      if (other.directory === entry.directory && other.bootstrapServers === entry.bootstrapServers)
-        rmSync(pathOf(other.pid), { force: true });
+    for (const other of readEntries()) {
+      // A killed broker counts as running until its process is reaped, which a container without an init never does.
+      const isReplaced = other.bootstrapServers === entry.bootstrapServers || !isRunning(other);
+      if (other.directory === entry.directory && isReplaced) removeBrokerEntry(other.pid);
     }
-    const path = pathOf(pid);
+    const path = join(privateDirectory('brokers'), `${pid}.json`);
     const write = (): void => writeFileSync(path, JSON.stringify(entry));
     write();
     keepTemporaryFile(path, write);
-    process.once('exit', () => rmSync(path, { force: true }));
+    // A broker that has failed exits with 1.
+    process.once('exit', (code) => code !== 1 && removeBrokerEntry(pid));
   } catch {
     // A broker also runs without a usable temporary directory. Client commands then need its address.
   }
 }
 
-/** Returns the entries of the processes that are running, and removes the others. */
+export function removeBrokerEntry(pid: number): void {
+  const directory = privatePath('brokers');
+  if (isPrivate(directory)) rmSync(join(directory, `${pid}.json`), { force: true });
+}
+
+/** Returns the entries of the processes that are running. */
 export function readBrokerEntries(): BrokerEntry[] {
+  return readEntries().filter(isRunning);
+}
+
+/** Returns the entries of this project's brokers that have failed or were killed. */
+export function readCrashedEntries(): BrokerEntry[] {
+  return ofNearestDirectory(readEntries()).filter((it) => !isRunning(it));
+}
+
+/** Removes the entries of the crashed brokers whose directories are gone. */
+function readEntries(): BrokerEntry[] {
   const directory = privatePath('brokers');
   if (!isPrivate(directory)) return [];
   return readdirSync(directory).flatMap((name) => {
-    const path = join(directory, name);
     try {
-      const entry: BrokerEntry = JSON.parse(readFileSync(path, 'utf8'));
-      process.kill(entry.pid, 0);
-      return [entry];
-    } catch (error) {
-      // Any other error means that the broker is just writing or removing its file.
-      if ((error as NodeJS.ErrnoException).code === 'ESRCH') rmSync(path, { force: true });
-      return [];
+      const entry: BrokerEntry = JSON.parse(readFileSync(join(directory, name), 'utf8'));
+      if (isRunning(entry) || existsSync(entry.directory)) return [entry];
+      rmSync(join(directory, name), { force: true });
+    } catch {
+      // The broker is just writing or removing its file.
     }
+    return [];
   });
+}
+
+/** A process that cannot be signalled belongs to another user, so it has only inherited the broker's id. */
+function isRunning({ pid }: BrokerEntry): boolean {
+  try {
+    return process.kill(pid, 0);
+  } catch {
+    return false;
+  }
 }

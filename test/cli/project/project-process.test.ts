@@ -271,6 +271,35 @@ it("a client command uses the project's broker, also beside another on 9092", as
   expect(await odradek('topics list --json', subfolder, named)).toEqual({ ...ofOther, stderr: '' });
 });
 
+it(
+  "after a foreground broker's crash, a client command spares the broker on 9092 until start or stop",
+  async () => {
+    const other = await startBroker({ port: 0, memory: true });
+    onTestFinished(() => other.stop());
+    redirects[9092] = other.listeners[0]!.port;
+    const startAndEnd = async (signal: NodeJS.Signals): Promise<void> => {
+      const args = ['start', '--memory', `--port=${await freePort()}`];
+      const broker = new Odradek(args, { cwd: root, env: environment() });
+      await broker.serving();
+      await (signal === 'SIGKILL' ? broker.kill() : broker.stop());
+    };
+    const refused = {
+      code: 1,
+      stderr: expect.stringContaining('was killed: run odradek start or'),
+    };
+    const succeeded = { code: 0, stderr: '' };
+    await startAndEnd('SIGKILL');
+    expect(await odradek('topics list', temporary)).toMatchObject(succeeded);
+    expect(await odradek('topics create ours')).toMatchObject(refused);
+    expect((await odradek('stop')).code).toBe(0);
+    expect(await odradek('topics create ours')).toMatchObject(succeeded);
+    await startAndEnd('SIGKILL');
+    await startAndEnd('SIGTERM');
+    expect(await odradek('topics list')).toMatchObject(succeeded);
+  },
+  PATIENT.timeout,
+);
+
 it("Kafka's reset tool, which needs no address, leaves the topics of another broker on 9092", async () => {
   await using other = await startBroker({ port: 0, memory: true });
   redirects[9092] = other.listeners[0]!.port;

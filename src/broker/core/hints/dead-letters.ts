@@ -2,6 +2,7 @@
 import { RecentItems } from '../../../base/collections/recent-items.ts';
 import { excerpt } from '../../../base/text/excerpt.ts';
 import { printableText } from '../../../base/text/printable-text.ts';
+import { maskSecrets } from '../../../base/text/secrets.ts';
 import type { RecordHeader } from '../../../protocol/records/record-cursor.ts';
 import { type DeadLetterEvent, type ErrorEvent, keyOf } from './client-events.ts';
 import type { ReceivedRecords } from './received-records.ts';
@@ -16,15 +17,6 @@ const FAILURE_NAME = /-(?:dead|errors?|failed|failures?|invalid|rejected|poison|
 const MESSAGE_HEADER =
   /-(?:(?:exception|errors?|err|failure|dlq|dlt|dead-letter)-(?:message|msg|details?|description)|error|exception|reason)-$/;
 const CLASS_HEADER = /-(?:exception|errors?)-(?:cause-)?(?:fqcn|class|class-name|type|name|code)-$/;
-/**
- * An error can quote a URL, a record or a request, and the causes end up in the log of a CI job. Each pattern captures
- * the text before a secret. `token: ` is a parser's wording.
- */
-const SECRETS = [
-  /(:\/\/[^\s/:]*:)[^\s/]*(?=@)/g,
-  /((?:pass(?:word|phrase)|pwd|secret|api[_-]?key|token(?!: ))[\\"']* ?[=:] ?)(?:(["'])(?:\\.|.)*?(?:\2|$)|[^\s&;]+)/gis,
-  /(\b(?:Bearer|Basic) )[\w.+/=~-]{16,}/g,
-];
 
 /** `refusal` is the error that the writer had just received. `isRead` means that a consumer has received the last record. */
 export type DeadLetter = DeadLetterEvent & {
@@ -58,7 +50,8 @@ export function errorInHeaders(headers: readonly RecordHeader[]): string | null 
   const text = header?.value?.toString('utf8', 0, 4 * ERROR_CHARS_MAX).trim();
   // A header can hold a number in binary form. A parser's error can quote binary input too, but after some words.
   if (!text || text.slice(0, LONG_BYTES).includes('\0')) return null;
-  const line = SECRETS.reduce((it, secret) => it.replace(secret, '$1***'), text.split(/\r?\n/)[0]!);
+  // The causes end up in the log of a CI job.
+  const line = maskSecrets(text.split(/\r?\n/)[0]!);
   return excerpt(printableText(line), ERROR_CHARS_MAX);
 }
 
