@@ -4,7 +4,7 @@
  */
 import { ApiKey } from '../../../protocol/api-keys.ts';
 import { ErrorCode, errorName } from '../../../protocol/error-codes.ts';
-import { type Cause, type Explanation, eventSentence, type Reason } from '../why/explanation.ts';
+import type { Cause, Explanation, Reason } from '../why/explanation.ts';
 import {
   type Advice,
   type Finding,
@@ -115,13 +115,14 @@ const DATA_APIS: ReadonlySet<number> = new Set([
   ApiKey.ShareFetch,
 ]);
 
-export type PossibleCause = Finding & {
-  /** Identifies the problem, also when its sentence changes with time. */
-  readonly id: string;
-  readonly rank: number;
-  /** Returns the finding with a suggestion for its missing topic. That search is worth its cost only for a printed cause. */
-  readonly withSuggestion?: () => Finding;
-};
+export type PossibleCause = Finding &
+  Pick<Reason, 'event'> & {
+    /** Identifies the problem, also when its sentence changes with time. */
+    readonly id: string;
+    readonly rank: number;
+    /** Returns the finding with a suggestion for its missing topic. That search is worth its cost only for a printed cause. */
+    readonly withSuggestion?: () => Finding;
+  };
 
 /** `holdsUp` returns whether the transaction is the reason why a record has not been committed. */
 type TransactionCause = PossibleCause & {
@@ -330,7 +331,7 @@ function transactionCauses(
         isStale && hints.uncommitted.find((it) => it.group === error.group && it.overrun)?.overrun;
       const event = overrun
         ? `${overrunText(overrun)}, so its offset commit failed with ${errorName(error.errorCode)}`
-        : eventSentence(cause);
+        : (cause.event ?? cause.sentence);
       const sentence = `${event}; the transaction of ${formatName(abort.transactionalId)} was then aborted`;
       // The broker has aborted the transaction of a fenced producer before that error.
       const isThen = cause.cause !== 'noTopic' && !isFenced(error);

@@ -57,11 +57,11 @@ export type Reason = Finding<Cause> & {
   readonly lastedMs?: number;
   /** Set if the client has finished or disconnected since. Nothing is stuck then, but the reason may explain its failure. */
   readonly hasLeft?: true;
+  /** What happened to a client which has left: `sentence` without its departure. */
+  readonly event?: string;
   /** The topic or other resource that a client which has left asked for. */
   readonly resource?: string;
 };
-
-const DEPARTURE_TEXT = '; the client has disconnected since';
 
 /** Returns the reason for an event, marked as past if its client has left. */
 export function reasonOfEvent(
@@ -70,13 +70,9 @@ export function reasonOfEvent(
   resource: string | null = null,
 ): Reason {
   if (hasLeft !== true) return reason;
-  const sentence = `${reason.sentence}${DEPARTURE_TEXT}`;
-  return { ...reason, sentence, hasLeft, ...(resource ? { resource } : {}) };
-}
-
-/** Returns the sentence about the event alone, for a line that continues with what happened next. */
-export function eventSentence({ sentence, hasLeft }: Pick<Reason, 'sentence' | 'hasLeft'>): string {
-  return hasLeft ? sentence.replace(DEPARTURE_TEXT, '') : sentence;
+  const sentence = `${reason.sentence}; the client has disconnected since`;
+  const event = escapeControlCharacters(reason.sentence);
+  return { ...reason, sentence, event, hasLeft, ...(resource ? { resource } : {}) };
 }
 
 export type ExplanationKind = 'group' | 'client' | 'transaction' | 'topic' | 'broker';
