@@ -2,6 +2,7 @@
  * The status of a setting. A plug-in that replaces a Java class declares every setting of that class as implemented,
  * unsupported or tuning, so that none is ignored unnoticed. The worker warns about all other names.
  */
+import { matchesGlob } from '../../base/text/glob.ts';
 
 /**
  * Settings that are declared without a type. In a name, `*` stands for any text. A typed setting takes precedence over
@@ -54,7 +55,7 @@ export function settingStatus(
   let foundLength = -1;
   const consider = (pattern: string, status: SettingStatus): void => {
     const length = pattern === name ? Infinity : pattern.length;
-    if (length > foundLength && matches(pattern, name)) [found, foundLength] = [status, length];
+    if (length > foundLength && matchesGlob(pattern, name)) [found, foundLength] = [status, length];
   };
   for (const status of ['unsupported', 'tuning'] as const) {
     for (const [pattern, reason] of Object.entries(others[status] ?? {}))
@@ -68,7 +69,7 @@ export function settingStatus(
 /** Returns the name that has replaced a former one, or else the name itself. */
 export function currentName({ renamed = {} }: OtherSettings, name: string): string {
   if (Object.hasOwn(renamed, name)) return renamed[name]!;
-  const pattern = Object.keys(renamed).find((it) => it.endsWith('*') && matches(it, name));
+  const pattern = Object.keys(renamed).find((it) => it.endsWith('*') && matchesGlob(it, name));
   return pattern === undefined
     ? name
     : renamed[pattern]!.slice(0, -1) + name.slice(pattern.length - 1);
@@ -100,18 +101,4 @@ export function findRefusedSettings(
 
 export function refusalText(reason: string): string {
   return `Odradek does not implement this setting. ${reason}`;
-}
-
-function matches(pattern: string, name: string): boolean {
-  const [first = '', ...rest] = pattern.split('*');
-  const last = rest.pop();
-  if (last === undefined) return name === first;
-  if (!name.startsWith(first)) return false;
-  let at = first.length;
-  for (const part of rest) {
-    const index = name.indexOf(part, at);
-    if (index < 0) return false;
-    at = index + part.length;
-  }
-  return name.length - at >= last.length && name.endsWith(last);
 }

@@ -1,56 +1,28 @@
 /** Finds the commands of a service that delete a whole directory, such as the `rm -rf` before a broker starts. */
 import { posix } from 'node:path';
-import { parse } from 'unbash';
 import type { ComposeService } from '../compose/file/service.ts';
-import { MountedFiles } from '../compose/mounted-files.ts';
-import { scriptText, withVariables } from '../compose/script-text.ts';
-
-const DELETES_TREE =
-  /\brm\s+(?:-\S+\s+)*-(?:[a-z]*[rR]|-recursive)[^;&|\n]*|\bfind\s[^;&|\n]*-delete/g;
-/** These commands neither fail nor end a script, so the next command always runs. */
-const ALWAYS_SUCCEEDS = /^(?:echo|export|set|sleep|rm -\w*f\w*)(?: |$)/;
+import { type ScriptCommand, scriptCommands } from '../compose/script-commands.ts';
 
 /** Returns the directories that the service's scripts may empty. */
 export function deletedTrees(service: ComposeService): string[] {
-  return treesIn(scriptText(service), service);
+  return scriptCommands(service).flatMap(treesOf);
 }
 
 /** Returns the directories that the service empties at every start, whatever they hold. */
 export function alwaysDeletedTrees(service: ComposeService): string[] {
-  const lines: string[] = [];
-  for (const line of leadingCommands(mainScript(service))) {
-    if (line.startsWith('rm ')) lines.push(line);
-    if (!ALWAYS_SUCCEEDS.test(line)) break;
-  }
-  return treesIn(lines.join('\n'), service);
+  return scriptCommands(service)
+    .filter(({ isCertain, words }) => isCertain && words[0] === 'rm')
+    .flatMap(treesOf);
 }
 
-function treesIn(text: string, service: ComposeService): string[] {
-  const words = (withVariables(text, service).match(DELETES_TREE) ?? []).join(' ').split(/\s+/);
-  return words
-    .map((it) => it.replace(/["']/g, ''))
-    .filter((it) => it.startsWith('/'))
-    .map((it) => posix.resolve(it.replace(/\/\*$/, '/')));
-}
-
-function mainScript({ entrypoint, command, mounts, workingDir }: ComposeService): string {
-  const words = [...(entrypoint ?? []), ...(command ?? [])];
-  const isShell = /(?:^|\/)(?:ba)?sh$/.test(words[0] ?? '');
-  if (isShell && /^-\w*c$/.test(words[1] ?? '')) return words[2] ?? '';
-  const files = new MountedFiles(mounts);
-  const path = posix.resolve('/', workingDir, words[isShell ? 1 : 0] ?? '');
-  return files.has(path) ? files.readText(path) : '';
-}
-
-/** Yields a script's simple commands up to its first branch. */
-function* leadingCommands(script: string): Generator<string> {
-  for (const { command } of parse(script).commands) {
-    const list = command.type === 'AndOr' ? command : { commands: [command], operators: [] };
-    for (const [at, it] of list.commands.entries()) {
-      if (it.type !== 'Command' || list.operators[at - 1] === '||') return;
-      // In quotes, `*` is no pattern.
-      const words = [it.name?.text, ...it.args.map(({ text }) => text.replace(/.*\*["']$/, ''))];
-      yield words.join(' ').replace(/[;&|\n]/g, '');
-    }
-  }
+/** Another program, such as `gosu`, may run `rm` or `find`. The image's working directory is unknown, and given as `/`. */
+function treesOf({ words, directory }: ScriptCommand): string[] {
+  if (/^(?:echo|printf)$/.test(words[0] ?? '')) return [];
+  const start = words.findIndex((it) => /^(?:rm|find)$/.test(posix.basename(it)));
+  const [program, ...args] = start < 0 ? [] : words.slice(start);
+  const deletes = program?.endsWith('rm') ? /^-(?:[a-z]*[rR]|-recursive)/ : /^(?:-delete|rm)$/;
+  return (args.some((it) => deletes.test(it)) ? args : [])
+    .filter((it, at) => !it.startsWith('-') && (at === 0 || program!.endsWith('rm')))
+    .filter((it) => it.startsWith('/') || (directory !== '/' && it !== ''))
+    .map((it) => posix.resolve(directory, it.replace(/(?<=^|\/)\*$/, '')));
 }

@@ -5,7 +5,7 @@ import { isAbsolute, posix, relative, sep } from 'node:path';
 import { isWithin } from '../../platform/files/path-containment.ts';
 import type { ComposeMount } from '../compose/file/service.ts';
 import { repositoryOf, TOOLBOX_IMAGE } from '../compose/roles.ts';
-import { scriptText } from '../compose/script-text.ts';
+import { scriptCommands } from '../compose/script-commands.ts';
 import { IMAGE_VOLUME, isBelow, sourceOf, ZOOKEEPER_DATA } from './kafka-data.ts';
 import { isOtherFile } from './other-entries.ts';
 import type { ServicePlan } from './project-plan.ts';
@@ -123,8 +123,15 @@ function namedInVolume(
         .map((it) => posix.join(target, posix.relative(own, it))),
     ),
   );
-  const script = scriptText(plan).replace(/\b(?:ch(?:own|mod|grp)|mkdir|rm)\s[^;&|\n]*/g, '');
-  const paths = [script, ...plan.environment.values()].join(' ').match(/(?<![\w./])\/[\w./-]*\w/g);
+  const texts = scriptCommands(plan)
+    .filter((it) => !/^(?:ch(?:own|mod|grp)|mkdir|rm)$/.test(posix.basename(it.words[0] ?? '')))
+    .flatMap(({ words, redirects, input, isFollowed }) => [
+      ...(isFollowed ? words.filter((it) => !/\s/.test(it)) : [...words, input]),
+      ...redirects.map(({ target }) => target),
+    ]);
+  const paths = [...texts, ...plan.environment.values()]
+    .join(' ')
+    .match(/(?<![\w./])\/[\w./-]*\w/g);
   const isData = (path: string): boolean =>
     directories.some((it) => isBelow(it, path) || isBelow(path, it)) &&
     !/\.(?:sh|json|jsonl|csv|txt|jks|pem)$/.test(path);

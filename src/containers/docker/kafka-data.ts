@@ -109,7 +109,8 @@ function findLoss(
   isConfigured: boolean,
 ): KafkaData['lostAt'] {
   const targets = [...service.mounts.keys()];
-  // A company's own image, a link, or a config that was not read, may put the data elsewhere.
+  // A company's own image, a link, or a config that was not read, may put the data elsewhere. Any mention of `ln`
+  // counts, because the script may write another one.
   const mayBeElsewhere =
     service.declaredImage !== undefined ||
     /\bln\s/.test(scriptText(service)) ||

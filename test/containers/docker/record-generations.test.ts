@@ -13,8 +13,9 @@ import { broker, plan, ZOOKEEPER } from './planned-project.ts';
 const DATA = '/var/lib/kafka/data';
 const APACHE = { image: 'apache/kafka:4.0.0' };
 const CONFLUENT = { image: 'confluentinc/cp-kafka' };
-const running = (script: string): object => ({
+const running = (script: string, environment: object = {}): object => ({
   ...CONFLUENT,
+  environment,
   volumes: [`data:${DATA}`],
   command: ['bash', '-c', `${script}; /etc/confluent/docker/run`],
 });
@@ -30,6 +31,7 @@ it.each<[object, string | undefined]>([
   [{ ...APACHE, volumes: [{ type: 'tmpfs', target: '/tmp' }] }, 'start'],
   [running(`echo fresh && rm -rf ${DATA}/*`), 'start'],
   [running(`rm -rf ${DATA} || true`), 'start'],
+  [running(`echo "$$(date) ***"; export D=${DATA}; rm -rf "$$D"/*`), 'start'],
   ...[
     CONFLUENT,
     { image: 'bitnami/kafka' },
@@ -53,6 +55,12 @@ it.each<[object, string | undefined]>([
     running(`[ -f ${DATA}/meta.properties ] || rm -rf ${DATA}/*`),
     running(`mkdir /first && rm -rf ${DATA}/*`),
     running(`echo "a; rm -rf ${DATA}/*"`),
+    running(`rm -rf "${DATA} old"`),
+    running(`export KAFKA_LOG_DIRS=/tmp/a; rm -rf $$KAFKA_LOG_DIRS`, { KAFKA_LOG_DIRS: DATA }),
+    running(`rm -rf '$$D'`, { D: DATA }),
+    running(`rm -rf $\${D:-${DATA}}`),
+    running(`rm -rf ${DATA}/\\*`),
+    running(`rm -rf ${DATA}/*; echo "unclosed`),
     running(`if [ -n "$$RESET" ]; then rm -rf ${DATA}/*; fi`),
   ].map((it): [object, undefined] => [it, undefined]),
 ])('the broker %j loses its records at: %s', (kafka, expected) => {
