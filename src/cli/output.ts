@@ -2,6 +2,7 @@
  * Prints the output of commands as tables or JSON. Data goes to standard output, and everything else to standard error.
  */
 
+import { loadPackage } from '../base/load-package.ts';
 import { printableText } from '../base/text/printable-text.ts';
 import { withoutCommands } from '../base/text/workflow-commands.ts';
 import type { Feedback } from '../platform/feedback.ts';
@@ -72,11 +73,22 @@ export function lineAligner(
   isNumber: readonly boolean[],
 ): (line: readonly string[]) => string {
   const widths = isNumber.map((_, at) =>
-    lines.reduce((most, line) => Math.max(most, line[at]!.length), 0),
+    lines.reduce((most, line) => Math.max(most, widthOf(line[at]!)), 0),
   );
-  const pad = (cell: string, at: number): string =>
-    isNumber[at] ? cell.padStart(widths[at]!) : cell.padEnd(widths[at]!);
+  const pad = (cell: string, at: number): string => {
+    const length = cell.length + widths[at]! - widthOf(cell);
+    return isNumber[at] ? cell.padStart(length) : cell.padEnd(length);
+  };
   return (line) => line.map(pad).join('  ').trimEnd();
+}
+
+let stringWidth: ((text: string) => number) | undefined;
+
+/** Returns the columns that a terminal needs for a text. Only text beyond Latin letters loads the library. */
+function widthOf(text: string): number {
+  if (/^[ -\u00ac\u00ae-\u02ff]*$/.test(text)) return text.length;
+  stringWidth ??= (loadPackage('string-width') as typeof import('string-width')).default;
+  return stringWidth(text);
 }
 
 function cellText(cell: Cell): string {

@@ -65,4 +65,9 @@ describe('tables', () => {
     );
     expect(text).toBe('NAME       COUNT\na             10\nlong name      5\nnone           -');
   });
+
+  it('aligns wide characters and combining marks by their width in a terminal', () => {
+    const rows = ['注文', 'e\u0301', '🙂', 'é'].map((it) => [it, 'x']);
+    expect(tableText(['KEY', 'V'], rows)).toBe('KEY   V\n注文  x\ne\u0301     x\n🙂    x\né     x');
+  });
 });
