@@ -40,7 +40,7 @@ const TIMEOUT_MS = 10_000;
 
 type ServiceName = 'schemaRegistryUrl' | 'connectUrl' | 'adminUrl';
 
-/** `services` is null for Apache Kafka and for earlier releases. */
+/** `services` is null for a broker that does not announce them, such as Apache Kafka. */
 export type BrokerServices = {
   readonly reached: Address;
   readonly services: AnnouncedServices | null;

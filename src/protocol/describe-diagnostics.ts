@@ -21,7 +21,7 @@ export type DiagnosticsResponse = {
   readonly page: Buffer;
 };
 
-/** Requests `{ services: AnnouncedServices }` instead of facts. Earlier releases respond with a page without that field. */
+/** Requests `{ services: AnnouncedServices }` instead of facts. */
 export const SERVICES_PAGE: DiagnosticsRequest = { section: 100, from: '' };
 
 /** The HTTP services that were started with a broker, as its own machine reaches them. */

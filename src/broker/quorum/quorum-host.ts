@@ -424,8 +424,8 @@ export class QuorumHost {
   }
 
   /**
-   * The records of snapshot 0 are not committed: the first leader appends them. Earlier releases of Odradek applied them
-   * instead, and began the log without them. Apache Kafka cannot read such a log, so a snapshot replaces it.
+   * The records of snapshot 0 are not committed: the first leader appends them. A stored metadata log may
+   * begin without them, and rely on the snapshot. Apache Kafka cannot read such a log, so a snapshot replaces it.
    */
   private separateBootstrapRecords(): void {
     const snapshot = this.installedSnapshot;

@@ -7,7 +7,7 @@ import { crc32c } from '../../base/crc32c.ts';
 import { clearTimeout, setTimeout } from '../../platform/real-time.ts';
 import type { RecordingFile } from './recording-file.ts';
 
-/** Format version in the first line of the file. It is incremented when older releases cannot read the format. */
+/** Format version in the first line of the file. It is incremented with each incompatible change. */
 export const FORMAT = 3;
 export const FILE_SIGNATURE = 'odradek recording ';
 const FIRST_LINE = `${FILE_SIGNATURE}${FORMAT}\n`;

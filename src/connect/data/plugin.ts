@@ -14,7 +14,7 @@ import type {
 
 /** The version of Apache Kafka whose built-in plug-ins are reimplemented here. */
 export const CONNECT_VERSION = '4.4.0';
-/** The versions of such a plug-in. Stored configs can pin the one that an earlier release reported. */
+/** The versions of such a plug-in. A config in the config topic may pin one of `formerVersions`. */
 export const KAFKA_PLUGIN_VERSIONS: Pick<PluginBase<never, never>, 'version' | 'formerVersions'> = {
   version: CONNECT_VERSION,
   formerVersions: ['4.3.1'],

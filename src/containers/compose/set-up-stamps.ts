@@ -13,11 +13,11 @@ import type { ComposeService } from './file/service.ts';
 import { shownPath } from './file/yaml-value.ts';
 import { MountedFiles } from './mounted-files.ts';
 
-/** The topics have a file of their own, because earlier releases would take any other line in a stamp for a change. */
+/** The topics have a file of their own, because every line of a stamp counts when it is compared with the script. */
 const TOPICS_SUFFIX = '-topics';
 
 type RecordedTopics = {
-  /** Empty if the file is missing, as beside a stamp of a release before 1.0.0-rc.4. */
+  /** Empty if the stamp has no `-topics` file beside it. */
   readonly topics: readonly StackTopic[];
   /** Whether the topics belong to the version of the script that the stamp describes. */
   readonly isCurrent: boolean;
@@ -30,7 +30,7 @@ export class SetUpStamps {
   private readonly project: ComposeProject;
   private readonly stampDir: string;
 
-  /** Files are written to `stampDir`. One that is missing there is read from `dataDir`, where earlier releases wrote it. */
+  /** Files are written to `stampDir`. One that is missing there is read from `dataDir`, the other stored layout. */
   constructor(dataDir: string, project: ComposeProject, stampDir: string = dataDir) {
     this.stampDir = stampDir;
     this.dataDir = dataDir;

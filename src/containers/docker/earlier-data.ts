@@ -1,6 +1,6 @@
 /**
- * Finds the projects that already use Debezium's broker. Earlier releases of Odradek ran that image, so replacing it
- * unasked would take the topics from a project that has worked.
+ * Finds the projects that already use Debezium's broker. Its containers and volumes hold real Kafka's data, so
+ * replacing that image unasked would take the topics from a project that has worked.
  */
 import { readdirSync } from 'node:fs';
 import type { ComposeProject } from '../compose/file/project.ts';

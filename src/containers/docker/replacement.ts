@@ -130,7 +130,7 @@ function replace(
   ).findMissing(service.healthCheck);
   if (unchecked !== undefined && (component === 'set-up' || createsTopics))
     return `its health check runs ${unchecked}, which Odradek's image cannot run`;
-  // Earlier releases replaced such a broker, and its own image would take its records away.
+  // Such a broker may have records in Odradek's volume, which its own image would not find.
   const missingAtStop = stopHooks
     .map((it) => new ProgramCheck(service, contents, rpkCheck).findMissing(it))
     .find((it) => it !== undefined);

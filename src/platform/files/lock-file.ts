@@ -40,7 +40,7 @@ export type LockHolder = {
   readonly note: string;
 };
 
-/** The descriptor with which the holder keeps the lock open. Older releases do not write it. */
+/** The descriptor with which the holder keeps the lock open. For a lock file without it, all descriptors are searched. */
 type LockDescriptor = { readonly descriptor?: number };
 
 /** The content and identity of a lock file when it was read. */

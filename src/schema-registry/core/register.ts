@@ -80,7 +80,7 @@ export function lookUpSchema(
 }
 
 /**
- * Finds the version under which an earlier release stored this Protobuf schema in an incomplete form (its
+ * Finds the version under which `_schemas` holds this Protobuf schema in an incomplete form (its
  * `legacyText`). In the result, `lacksTags` is true if the submitted schema has tags that the stored version has lost.
  */
 function findLegacy(
@@ -101,7 +101,7 @@ function findLegacy(
 }
 
 /**
- * Returns the incomplete version that an earlier release stored for this Protobuf schema, so that registering it again
+ * Returns the incomplete version that `_schemas` holds for this Protobuf schema, so that registering it again
  * keeps its id. Returns null if there is none.
  *
  * It also returns null, which registers a new version, if the subject is writable and the stored version is the latest
@@ -255,7 +255,7 @@ function hasDefaults(config: RegistryConfig): boolean {
  * versions, whose stored text differs:
  * - An Avro schema with references, by its resolved text. Classes that Avro generates contain the definitions of all
  *   their types, and their serializers send that text.
- * - A Protobuf schema that Confluent Schema Registry or an earlier release printed differently.
+ * - A Protobuf schema whose text in `_schemas` is printed differently, as by Confluent Schema Registry.
  * - With `normalize`, a normalized Protobuf schema by its descriptor, which does not record how custom options were
  *   spelled.
  */

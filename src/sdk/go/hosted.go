@@ -39,7 +39,7 @@ func startHosted(executable, owner string, args []string, found *addresses, warn
 		return nil
 	}
 	request := map[string]any{"args": args}
-	// An older host refuses this field.
+	// Only a host that has announced its process variables takes this field.
 	if h.processVariables.Load() != nil {
 		request["env"] = wanted.variables()
 	}

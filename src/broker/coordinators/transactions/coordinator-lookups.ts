@@ -1,6 +1,6 @@
 /**
  * Asks other brokers what their transaction coordinators know about producer ids, with one lookup in flight for each broker.
- * Apache Kafka and earlier releases ignore the lookup's tagged field. They list the transactional ids, which are then described.
+ * Apache Kafka ignores the lookup's tagged field. It lists the transactional ids, which are then described.
  */
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import {

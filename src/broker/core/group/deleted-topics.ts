@@ -87,8 +87,8 @@ export function onTopicsDeleted(
 }
 
 /**
- * After the log is loaded, starts to delete the offsets without a topic id whose topics no longer exist. Older releases
- * stored such offsets, and Apache Kafka still stores one for a commit with its own retention time.
+ * After the log is loaded, starts to delete the offsets without a topic id whose topics no longer exist. An
+ * OffsetCommitValue before version 4 has none. Apache Kafka still writes one for a commit with its own retention time.
  *
  * The metadata image is recent enough to decide that: it has this broker's election, which followed every commit.
  */

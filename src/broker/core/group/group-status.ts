@@ -37,8 +37,8 @@ export type MemberStatus = {
    */
   readonly silentMs: number | null;
   readonly sessionEndsInMs: number | null;
-  /** True if the member's client has closed all its connections to the coordinator. Older brokers omit it. */
-  readonly hasDisconnected?: boolean;
+  /** True if the member's client has closed all its connections to the coordinator. */
+  readonly hasDisconnected: boolean;
   /** The time since then. Present only if `hasDisconnected` is true. */
   readonly disconnectedMs?: number;
   /** The member's `group.instance.id`, or null for a dynamic member. */
@@ -72,8 +72,8 @@ export type GroupStatus = {
   /** Kafka's status message for why a streams group is not ready, or null. */
   readonly problem: string | null;
   readonly members: readonly MemberStatus[];
-  /** The coordinator's `odradek.group.quick.restart`. Older brokers omit it. */
-  readonly hasQuickRestart?: boolean;
+  /** The coordinator's `odradek.group.quick.restart`. */
+  readonly hasQuickRestart: boolean;
   readonly offsets: readonly {
     readonly topic: string;
     readonly partition: number;

@@ -26,7 +26,7 @@ export function findReturningMembers(
     for (const sender of senders?.members ?? []) {
       const session = returning.has(sender) ? undefined : sessionOf(sender);
       if (session === undefined) continue;
-      if (session.hasDisconnected !== true) return [];
+      if (!session.hasDisconnected) return [];
       const sessionMs = (session.silentMs ?? 0) + (session.sessionEndsInMs ?? 0);
       const heartbeatInMs = sessionMs / HEARTBEATS_PER_SESSION_MIN;
       const { groupId, memberId } = sender;

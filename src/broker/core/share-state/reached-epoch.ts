@@ -6,7 +6,7 @@
  * if the epoch rises under the same leader.
  *
  * The value is the `extension` of the state records, and of state writes and read responses for a single partition. Apache
- * Kafka and earlier releases omit it, so a write or a record without it clears it.
+ * Kafka omits it, so a write or a record without it clears it.
  */
 export type ReachedEpoch = { readonly leaderEpoch: number; readonly startOffset: number };
 

@@ -36,7 +36,7 @@ export type Manifest = {
   /** The position of each compressed chunk in `.log`, followed by the object's size. Null without compression. */
   readonly chunkPositions: readonly number[] | null;
   readonly indexes: Readonly<Record<IndexName, ByteRange>>;
-  /** The CRC-32C of each index. Empty if the plug-in or an earlier release has uploaded the segment. */
+  /** The CRC-32C of each index. Empty for a manifest without checksums, such as the plug-in writes. */
   readonly indexChecksums: Readonly<Record<string, unknown>>;
 };
 

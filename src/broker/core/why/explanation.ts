@@ -69,7 +69,7 @@ export function reasonOfEvent(
   { hasLeft }: ClientEvent,
   resource: string | null = null,
 ): Reason {
-  if (hasLeft !== true) return reason;
+  if (!hasLeft) return reason;
   const sentence = `${reason.sentence}; the client has disconnected since`;
   const event = escapeControlCharacters(reason.sentence);
   return { ...reason, sentence, event, hasLeft, ...(resource ? { resource } : {}) };

@@ -22,7 +22,7 @@ const RECONNECT_MS = 1000;
 
 /** A restarted application has the client id of its predecessor, so only the coordinator can tell the two apart. */
 function isDisconnected({ hasDisconnected, reader }: Member): boolean {
-  return hasDisconnected === true || reader.connectionCount === 0;
+  return hasDisconnected || reader.connectionCount === 0;
 }
 
 /** Returns whether a member appears to be dead: it has disconnected or has missed heartbeats. */
@@ -63,7 +63,7 @@ export function rebalanceReasons(group: GroupStatus, members: readonly Member[])
   // Unresponsive members come first, because they delay the rebalance longest.
   awaited.sort((a, b) => Number(isUnresponsive(b)) - Number(isUnresponsive(a)));
   const late = awaited.map((member) => {
-    const isGone = member.hasDisconnected === true && member.silentMs !== null;
+    const isGone = member.hasDisconnected && member.silentMs !== null;
     const rest =
       isGone || isUnresponsive(member) ? `, ${silenceOf(member)}` : aliveText(group, member);
     const sentence = `${who} is rebalancing: member ${memberDisplayName(member)} ${whatIsMissing(group)}${rest}`;
@@ -119,7 +119,7 @@ export function unresponsiveReasons(
     const partitions = partitionsOf(member).map((it) => formatPartition(it.topic, it.partition));
     if (!isUnresponsive(member) || member.isAwaited || partitions.length === 0) return [];
     const until =
-      hasQuickRestart === true && isReplaceable(member)
+      hasQuickRestart && isReplaceable(member)
         ? 'until then, or until a member joins,'
         : 'until then';
     const sentence =
@@ -129,7 +129,7 @@ export function unresponsiveReasons(
   });
   const isInTheWay = (it: Member): boolean =>
     isReplaceable(it) && (it.isAwaited || (isUnresponsive(it) && it.assignment.length > 0));
-  if (hasQuickRestart !== false || !members.some(isInTheWay)) return reasons;
+  if (hasQuickRestart || !members.some(isInTheWay)) return reasons;
   const sentence =
     `a member of ${formatName(groupId)} disconnected without leaving the group: to restart without this wait, ` +
     'close the consumer before its process exits, or set odradek.group.quick.restart=true on a development broker';
@@ -138,7 +138,7 @@ export function unresponsiveReasons(
 
 /** Returns true if `odradek.group.quick.restart` would remove the member for a new one. */
 function isReplaceable({ hasDisconnected, instanceId }: Member): boolean {
-  return hasDisconnected === true && instanceId === null;
+  return hasDisconnected && instanceId === null;
 }
 
 /** Returns a reason if some members are idle because the group has more members than partitions. */

@@ -52,7 +52,7 @@ export type NodeFacts = {
   readonly groups: readonly GroupFacts[];
   readonly transactions: readonly TransactionFacts[];
   readonly topics: readonly TopicFacts[];
-  /** Absent if there are none, and in the pages of earlier releases. */
+  /** Absent if there are none. */
   readonly findings?: readonly NodeFinding[];
   /** Present in the first page of a test broker whose audit has found something. */
   readonly audit?: readonly AuditFact[];
@@ -65,7 +65,7 @@ export type FactsPage = NodeFacts & { readonly next: DiagnosticsRequest | null }
 export const Section = { CLIENTS: 0, GROUPS: 1, TRANSACTIONS: 2, TOPICS: 3, FINDINGS: 4 } as const;
 
 export const FIRST_PAGE: DiagnosticsRequest = { section: Section.CLIENTS, from: '' };
-/** Requests only the problems of the node itself. Earlier releases respond with an empty page. */
+/** Requests only the problems of the node itself. */
 export const FINDINGS_PAGE: DiagnosticsRequest = { section: Section.FINDINGS, from: '' };
 
 /** What to read from each broker: all pages, or only `FINDINGS_PAGE`. */

@@ -30,11 +30,8 @@ export type OpenTransactionFacts = {
 
 /** Something that has happened to a client. */
 export type ClientEvent = {
-  /**
-   * Whether the connection on which it last happened has closed, and the client does not reconnect to try again. The
-   * facts of earlier releases omit it.
-   */
-  readonly hasLeft?: boolean;
+  /** Whether the connection on which it last happened has closed, and the client does not reconnect to try again. */
+  readonly hasLeft: boolean;
 };
 
 /** An offset that one consumer has received again and again. */
@@ -58,7 +55,7 @@ export type PartitionFacts = TopicPartition & {
   readonly leaderId: number;
   readonly replicas: readonly number[];
   readonly isr: readonly number[];
-  /** Present if the partition has no leader, except in the facts of earlier releases. */
+  /** Present if the partition has no leader. */
   readonly election?: ElectionFacts;
   /** The effective `min.insync.replicas`, which is at most the number of replicas. */
   readonly minInsyncReplicas: number;
@@ -136,8 +133,8 @@ export type ErrorResponseFacts = Repeated & {
 export type ClosedConnectionFacts = Repeated & {
   readonly listener: string;
   readonly reason: string;
-  /** Whether the client has failed to authenticate. The facts of earlier releases omit it. */
-  readonly isAuthentication?: boolean;
+  /** Whether the client has failed to authenticate. */
+  readonly isAuthentication: boolean;
 };
 
 export type DenialFacts = ClientEvent & {

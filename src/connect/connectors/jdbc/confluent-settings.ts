@@ -14,7 +14,7 @@ import type { JdbcCredentials } from './url/jdbc-url.ts';
 
 /** The release of Confluent's connectors that this implementation follows. */
 export const CONFLUENT_VERSION = '10.9.7';
-/** The versions that earlier releases reported. Stored connectors may pin them in `connector.plugin.version`. */
+/** The other versions that a config in the config topic may pin in `connector.plugin.version`. */
 export const FORMER_CONFLUENT_VERSIONS: readonly string[] = ['10.8.0'];
 
 export type ConfluentConfig = {

@@ -7,7 +7,7 @@ export type PluginModule = {
   load(): Promise<{ readonly default: readonly Plugin[] }>;
 };
 
-/** The built-in classes that yield to an installed Java class, which earlier releases needed for them. */
+/** The built-in classes that yield to an installed Java class, with which a stored connector may have been running. */
 export const JAVA_FIRST: readonly string[] = ['io.debezium.converters.BinaryDataConverter'];
 
 export const BUILT_IN_MODULES: readonly PluginModule[] = [

@@ -20,7 +20,7 @@ export type CompiledProto = { readonly source: ProtoSource; readonly linker: Lin
  * Parses and links a Protobuf schema and its references.
  * @param text A .proto file, or the base64 of its `FileDescriptorProto`.
  * @param references The imported schemas, each listed after the schemas that it imports.
- * @param isLenient Accepts everything that earlier releases accepted. Use it for schemas that may be stored already.
+ * @param isLenient Accepts the invalid files that `_schemas` may hold. Use it for schemas that may be stored already.
  * @throws InvalidSchemaError
  */
 export function compileProto(
@@ -51,8 +51,8 @@ export function compileProto(
 }
 
 /**
- * Returns the text that earlier Odradek releases stored for this schema if they lost parts of it, such as custom
- * options (see `legacy-text.ts`). Returns null if they stored it correctly.
+ * Returns the incomplete text that `_schemas` may hold for this schema, for example without its custom options (see
+ * `legacy-text.ts`). Returns null if that text would lack nothing.
  * @param text A schema that `compileProto` has accepted.
  */
 export function findLegacyText(text: string, canonicalText: string): string | null {

@@ -102,7 +102,7 @@ export function hasCustomOptions(file: FileDescriptorProto): boolean {
 
 /**
  * Returns whether a standard option has a list or message value, like `targets`. Such options are treated like custom
- * options, because earlier releases dropped both kinds.
+ * options, because the text of `legacy-text.ts` lacks both kinds.
  */
 function isStructured({ name, fieldKind }: DescMessage['fields'][number]): boolean {
   const isKept = name === 'features' || name === 'uninterpreted_option';

@@ -1,5 +1,5 @@
 /**
- * Earlier Odradek releases lost parts of some Protobuf schemas, such as custom options, when they stored them. These
+ * A `_schemas` topic from before 1.0.0 may hold Protobuf schemas without some parts, such as custom options. These
  * functions reproduce that incomplete text, so that a client that registers the same schema at every startup still
  * finds its existing version.
  */
@@ -10,7 +10,7 @@ import { printProto } from './print-proto.ts';
 import { type FileDescriptorProto, loadDescriptors, loadProtobuf } from './protobuf-runtime.ts';
 
 /**
- * Returns the text that earlier releases stored for a descriptor: custom options are omitted, groups are printed as
+ * Returns the incomplete text of a descriptor: custom options are omitted, groups are printed as
  * message fields, and weak imports as plain imports.
  */
 export function legacyTextOfDescriptor(descriptor: FileDescriptorProto): string {
@@ -25,7 +25,7 @@ export function legacyTextOfDescriptor(descriptor: FileDescriptorProto): string 
 }
 
 /**
- * Returns the text that earlier releases stored for a .proto file: each negative hexadecimal enum number is replaced
+ * Returns the incomplete text of a .proto file: each negative hexadecimal enum number is replaced
  * with `NaN`. Returns null if the file has no such number.
  */
 export function legacyTextOfFile(text: string): string | null {

@@ -16,7 +16,7 @@ import { isOption, type ProtoSource, type SourceOption } from './source.ts';
 import { isType, type Resolver, SymbolTable } from './symbols.ts';
 
 /**
- * The packages in which a stored schema may name an undefined type, because earlier releases did not check these names.
+ * The packages in which a schema in `_schemas` may name an undefined type.
  */
 const UNCHECKED_PACKAGES = /^\.?(?:google\.protobuf|google\.type|confluent\.type)\./;
 
@@ -181,7 +181,7 @@ export class Linker {
   }
 
   private resolveMessage(unit: Unit, element: Element, name: string): string {
-    // In a stored schema, the target of `extend` may be undefined, because earlier releases did not resolve it.
+    // In a schema from `_schemas`, the target of `extend` may be undefined.
     const fullName = this.resolveType(unit, element, name, element.kind !== 'field');
     if (unit.isLenient || this.symbols.get(fullName)?.kind === 'message') return fullName;
     throw unit.source.errorIn(element.proto, `"${name}" is not a message type.`);

@@ -54,7 +54,7 @@ type Range = { readonly start: number; readonly end: number | 'max' };
 
 /**
  * Parses the text of a .proto file into an unlinked descriptor, together with its original spelling.
- * @param isLenient Accepts the invalid syntax that earlier releases accepted, because stored schemas may contain it.
+ * @param isLenient Accepts the invalid syntax that a schema in `_schemas` may contain.
  * @throws InvalidSchemaError
  */
 export function parseProto(name: string, text: string, isLenient: boolean): ProtoSource {

@@ -12,8 +12,8 @@ export type ProtobufSchema = SchemaText & {
   readonly type: 'PROTOBUF';
   readonly proto: LinkedProto;
   /**
-   * The incomplete text that earlier releases stored for this schema, for example without a descriptor's custom
-   * options. Null if they stored it correctly.
+   * The incomplete text that `_schemas` may hold for this schema, for example without a descriptor's custom
+   * options. Null if that text would lack nothing.
    */
   readonly legacyText: string | null;
 };
@@ -21,7 +21,7 @@ export type ProtobufSchema = SchemaText & {
 /**
  * Parses a Protobuf schema together with the schemas that it imports.
  * @param text A .proto file, or the base64 of its `FileDescriptorProto`.
- * @param isStored Accepts everything that earlier releases accepted, including files that protoc rejects.
+ * @param isStored Accepts everything that `_schemas` may hold, including files that protoc rejects.
  * @throws InvalidSchemaError
  */
 export function parseProtobufSchema(

@@ -81,7 +81,7 @@ export class SymbolTable {
     return undefined;
   }
 
-  /** Finds a type by the end of its full name, as earlier releases did: `Line` matched `shop.Order.Line` from any scope. */
+  /** Finds a type by the end of its full name, as a stored schema may need: `Line` matches `shop.Order.Line` from any scope. */
   findBySuffix(name: string): Element | undefined {
     if (this.typesBySuffix === null) {
       this.typesBySuffix = new Map();

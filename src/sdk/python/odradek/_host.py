@@ -113,7 +113,7 @@ class _Host:
         return self._child.log() if self._child else ""
 
     def request_broker(self, options: Sequence[str], environment: dict[str, str]) -> socket.socket:
-        # An older host names no variables, and refuses the field `env`.
+        # Only a host that has announced its process variables takes the field `env`.
         body = _json.without_none(args=list(options), env=environment if self._process_variables else None)
         return self.send("POST", "brokers", json.dumps(body).encode())
 

@@ -43,7 +43,7 @@ export type Checkpoint = {
   readonly topicId: string;
   /** For the topic of global tables: the stores that its records went to. A store that is added later has missed them. */
   readonly stores?: readonly string[] | undefined;
-  /** A wall time at which the store lacked no record of the changelog. Earlier releases did not store it. */
+  /** A wall time at which the store lacked no record of the changelog. A stored checkpoint may lack it. */
   readonly completeAtMs?: number | undefined;
   /** The last record that the store includes. Another record at its offset shows that the log has been replaced. */
   readonly last?: RecordMark | undefined;

@@ -80,7 +80,7 @@ export function decideCreateAcls(
     const error = bindingError(binding);
     if (error !== null) return error;
     const key = aclKey(binding);
-    // An earlier release may have stored an ACL with a host that is refused now.
+    // The metadata log may hold an ACL whose host `hostError` refuses, and creating it again must succeed.
     if (soft.aclKeys.has(key)) return DONE;
     const refusal = hostError(binding.host, metadataVersionOf(image));
     if (refusal === null) newByKey.set(key, binding);

@@ -87,7 +87,7 @@ final class Host {
         JsonObject body = new JsonObject();
         body.add("args", args);
         start();
-        // An older host refuses this field.
+        // Only a host that has announced its process variables takes this field.
         if (processVariables != null && !variables.equals(environment)) {
             JsonObject env = new JsonObject();
             variables.forEach(env::addProperty);
