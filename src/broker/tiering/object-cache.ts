@@ -1,12 +1,12 @@
 /**
  * Keeps decoded parts of remote objects in memory. A lookup never waits: on a miss it starts the read and returns
- * `PENDING`, and the caller repeats its whole operation when `takeWoken` has returned its log.
+ * `PENDING`. The caller repeats its whole operation when `takeWoken` has returned its partition's `RemoteLog`.
  *
  * Memory is bounded by the two caches, a pool of evicted buffers, and `remote.log.reader.threads` reads in flight.
  *
  * Without the pool, garbage collection takes most of the CPU time of a catch-up read. A buffer has one owner at a time: the
- * pool, a read in flight, or the cache. Records are evicted only while completions are taken, when no response is being
- * built, and the pool skips a buffer for as long as an unsent response holds a slice of it.
+ * pool, a read in flight, or the cache. Records are evicted only in `onCompleted`, when no Fetch response is being
+ * built. The pool does not hand out a buffer while an unsent response holds a slice of it.
  */
 import { ByteBoundedCache } from '../../base/byte-bounded-cache.ts';
 import { messageOf } from '../../base/error-message.ts';
@@ -19,7 +19,7 @@ import type { RemoteLog } from './remote-log.ts';
 import type { TierHost } from './remote-tier.ts';
 import type { TierCounters } from './tier-metrics.ts';
 
-/** The result of a lookup without a value. `error` describes a permanent failure, and is null if it is worth waiting. */
+/** The result of a lookup without a value. `error` describes a permanent failure, and is null if a retry may succeed. */
 export class Unavailable {
   readonly error: string | null;
 
@@ -40,14 +40,15 @@ export type ObjectPart<Value> = {
 };
 
 /** Records and indexes have a cache each, so that a long read does not evict the indexes that it needs. */
-export type Shelf = 'records' | 'indexes';
+export type CacheKind = 'records' | 'indexes';
 
-type Load = {
+/** A read from the object store that is in flight. */
+type Read = {
   readonly id: string;
-  readonly shelf: Shelf;
+  readonly kind: CacheKind;
   readonly remote: RemoteLog;
   readonly part: ObjectPart<object>;
-  /** The pool's buffer that the store was offered. */
+  /** The buffer from the pool into which the object store may write the result. */
   readonly target?: Buffer | undefined;
 };
 
@@ -57,7 +58,7 @@ const INDEX_BYTES_MAX = 32 * 1024 * 1024;
 /** The memory that an entry takes besides its bytes. */
 const ENTRY_BYTES = 256;
 const RETRY_MS = 500;
-/** The size limit of the pool, as a share of the cache for records. It equals the share for reading ahead. */
+/** The size limit of the pool, as a fraction of the cache for records. Read-ahead may use the same fraction. */
 const POOL_SHARE = 1 / 4;
 
 export class ObjectCache {
@@ -68,15 +69,17 @@ export class ObjectCache {
   private readonly store: ObjectStore;
   private readonly counters: TierCounters;
   private readonly warnings: RateLimitedWarnings;
-  private readonly shelves: Record<Shelf, ByteBoundedCache<string, object>>;
+  private readonly caches: Record<CacheKind, ByteBoundedCache<string, object>>;
   private readonly buffers: ReadBuffers;
-  /** The cached values whose memory is the pool's. */
+  /** The cached values whose buffers came from the pool, and return to it on eviction. */
   private readonly pooled: WeakSet<object> = new WeakSet();
-  private readonly loads: Map<number, Load> = new Map();
-  private readonly loadingIds: Set<string> = new Set();
-  /** The parts that are not read again yet, oldest first. */
+  private readonly reads: Map<number, Read> = new Map();
+  private readonly idsInFlight: Set<string> = new Set();
+  /** The failed reads by part id, oldest first. A part is not requested again until its `retryAtMs`. */
   private readonly failures: Map<string, Failure> = new Map();
-  private readonly waiting: Set<RemoteLog> = new Set();
+  /** The logs whose lookups have missed since the last `takeWoken`. */
+  private readonly waitingLogs: Set<RemoteLog> = new Set();
+  /** Whether a read has completed, or a backoff has ended, since the last `takeWoken`. */
   private hasChanged = false;
 
   constructor(
@@ -92,7 +95,7 @@ export class ObjectCache {
     this.counters = counters;
     this.warnings = warnings;
     this.buffers = new ReadBuffers(POOL_SHARE * recordBytesMax, isHeld);
-    this.shelves = {
+    this.caches = {
       records: new ByteBoundedCache(recordBytesMax),
       indexes: new ByteBoundedCache(INDEX_BYTES_MAX),
     };
@@ -100,40 +103,40 @@ export class ObjectCache {
 
   /** How many more reads may start. */
   get freeSlots(): number {
-    return this.node.config.int('remote.log.reader.threads') - this.loads.size;
+    return this.node.config.int('remote.log.reader.threads') - this.reads.size;
   }
 
   /** Returns the part with this id. `describe` is called on a miss. */
   get<Value extends object>(
     remote: RemoteLog,
-    shelf: Shelf,
+    kind: CacheKind,
     id: string,
     describe: () => ObjectPart<Value>,
   ): Value | Unavailable {
-    const value = this.peek(remote, shelf, id, describe);
-    return value ?? this.missing(remote, id);
+    const value = this.peek(remote, kind, id, describe);
+    return value ?? this.waitOrFail(remote, id);
   }
 
-  /** Like `get`, but for reading ahead: nothing is woken, and a failure is left for the reader that needs the part. */
+  /** Like `get`, but for read-ahead: the log does not wait for the part, and only a later `get` reports a failure. */
   peek<Value extends object>(
     remote: RemoteLog,
-    shelf: Shelf,
+    kind: CacheKind,
     id: string,
     describe: () => ObjectPart<Value>,
   ): Value | undefined {
-    const value = this.shelves[shelf].get(id);
+    const value = this.caches[kind].get(id);
     if (value !== undefined) return value as Value;
-    if (this.loadingIds.has(id) || this.failures.has(id) || this.freeSlots <= 0) return undefined;
+    if (this.idsInFlight.has(id) || this.failures.has(id) || this.freeSlots <= 0) return undefined;
     const part = describe();
     if (part.range?.size === 0) {
-      this.keep({ id, shelf, remote, part }, Buffer.alloc(0));
-      return this.shelves[shelf].get(id) as Value | undefined;
+      this.insert({ id, kind, remote, part }, Buffer.alloc(0));
+      return this.caches[kind].get(id) as Value | undefined;
     }
-    this.loadingIds.add(id);
+    this.idsInFlight.add(id);
     const { key, range, isReusable } = part;
     const target = isReusable === true ? this.buffers.take(range!.size) : undefined;
     const requestId = this.store.start({ kind: 'get', key, range, target });
-    this.loads.set(requestId, { id, shelf, remote, part, target });
+    this.reads.set(requestId, { id, kind, remote, part, target });
     this.counters.add('fetchRequests', remote, 1);
     return undefined;
   }
@@ -141,24 +144,24 @@ export class ObjectCache {
   /** Reports a permanent failure that the caller has found, with the same backoff as for a failed read. */
   reject(remote: RemoteLog, id: string, message: string): Unavailable {
     if (!this.failures.has(id)) this.fail(remote, id, { message, isTemporary: false });
-    return this.missing(remote, id);
+    return this.waitOrFail(remote, id);
   }
 
   /** Returns whether the completion belonged to this cache. */
   onCompleted({ requestId, result }: ObjectCompletion): boolean {
-    const load = this.loads.get(requestId);
-    if (load === undefined) return false;
-    this.loads.delete(requestId);
-    this.loadingIds.delete(load.id);
+    const read = this.reads.get(requestId);
+    if (read === undefined) return false;
+    this.reads.delete(requestId);
+    this.idsInFlight.delete(read.id);
     this.hasChanged = true;
-    const { target } = load;
+    const { target } = read;
     if (Buffer.isBuffer(result)) {
       if (result.buffer === target?.buffer) this.pooled.add(result);
       else if (target !== undefined) this.buffers.drop(target);
-      this.keep(load, result);
+      this.insert(read, result);
     } else {
       // The target is not reused, because a request that has failed may still write to it.
-      this.fail(load.remote, load.id, result);
+      this.fail(read.remote, read.id, result);
     }
     return true;
   }
@@ -172,8 +175,8 @@ export class ObjectCache {
     }
     if (!this.hasChanged) return NO_LOGS;
     this.hasChanged = false;
-    const woken = [...this.waiting];
-    this.waiting.clear();
+    const woken = [...this.waitingLogs];
+    this.waitingLogs.clear();
     return woken;
   }
 
@@ -181,16 +184,16 @@ export class ObjectCache {
     return this.failures.values().next().value?.retryAtMs ?? Infinity;
   }
 
-  /** A failure is returned once per attempt. Returning it to every fetch would make a consumer spin. */
-  private missing(remote: RemoteLog, id: string): Unavailable {
+  /** Handles a miss. A permanent failure is returned once per read, because an error in every fetch makes a consumer spin. */
+  private waitOrFail(remote: RemoteLog, id: string): Unavailable {
     const failure = this.failures.get(id);
-    this.waiting.add(remote);
+    this.waitingLogs.add(remote);
     if (failure === undefined || failure.isTemporary || failure.isReported) return PENDING;
     failure.isReported = true;
     return new Unavailable(failure.message);
   }
 
-  private keep({ id, shelf, remote, part }: Load, bytes: Buffer): void {
+  private insert({ id, kind, remote, part }: Read, bytes: Buffer): void {
     this.counters.add('fetchBytes', remote, bytes.length);
     try {
       if (part.range !== null && bytes.length !== part.range.size)
@@ -198,10 +201,10 @@ export class ObjectCache {
       const value = part.decode(bytes);
       const sizeBytes = ENTRY_BYTES + (Buffer.isBuffer(value) ? value.length : bytes.length);
       // One operation needs up to three indexes at once, so each must fit however large it is.
-      const evicted = this.shelves[shelf].set(
+      const evicted = this.caches[kind].set(
         id,
         value,
-        shelf === 'indexes' ? Math.min(sizeBytes, INDEX_BYTES_MAX / 4) : sizeBytes,
+        kind === 'indexes' ? Math.min(sizeBytes, INDEX_BYTES_MAX / 4) : sizeBytes,
       );
       for (const it of evicted) if (this.pooled.has(it)) this.buffers.drop(it as Buffer);
     } catch (error) {
