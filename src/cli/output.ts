@@ -98,7 +98,3 @@ function cellText(cell: Cell): string {
 export function printTable(headings: readonly string[], rows: readonly (readonly Cell[])[]): void {
   printLine(tableText(headings, rows));
 }
-
-export function countText(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
-}

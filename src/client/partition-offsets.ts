@@ -1,5 +1,6 @@
 /** Topic partitions, and the lookup of their offsets with one ListOffsets request per leader. */
 
+import { countText } from '../base/text/plural.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { listOffsets } from '../protocol/generated/list-offsets.ts';
 import type { MetadataResponseTopic } from '../protocol/generated/metadata.ts';
@@ -31,7 +32,7 @@ export function topicPartitionKey({ topic, partition }: TopicPartition): string 
 
 /** Returns an error message such as `partition 3 does not exist: orders has 1 partition`. */
 export function noPartitionText({ topic, partition }: TopicPartition, count: number): string {
-  return `partition ${partition} does not exist: ${topic} has ${count} ${count === 1 ? 'partition' : 'partitions'}`;
+  return `partition ${partition} does not exist: ${topic} has ${countText(count, 'partition')}`;
 }
 
 /** Returns the topic's partitions with their leaders: all of them, or the `wanted` ones. */

@@ -1,4 +1,5 @@
 /** Finds the header row of a CSV file, below any title, and checks the other rows against it. */
+import { countText } from '../base/text/plural.ts';
 import { UserError } from '../base/user-error.ts';
 import { CELL_FORMATS } from './cell-formats.ts';
 import type { Row } from './csv-file.ts';
@@ -51,7 +52,7 @@ export function checkWidth({ line, cells }: Row, header: Row): void {
   const advice =
     longer === cells ? 'quote values that contain the delimiter' : 'complete or remove the line';
   throw new UserError(
-    `line ${line} has ${cells.length} ${cells.length === 1 ? 'cell' : 'cells'}, ` +
+    `line ${line} has ${countText(cells.length, 'cell')}, ` +
       `but the header in line ${header.line} has ${header.cells.length}: ${advice}`,
   );
 }

@@ -1,4 +1,5 @@
 /** `odradek acls`: manages ACLs, with the options of kafka-acls.sh. */
+import { countText } from '../../base/text/plural.ts';
 import { parsePrincipal } from '../../client/admin/acls.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import {
@@ -59,7 +60,7 @@ export async function addAcls(admin: Admin, options: AclCommandOptions): Promise
   for (const one of acls) await createEntries(admin, one);
   const count = acls.reduce((sum, { entries }) => sum + entries.length, 0);
   if (options.json) printJson({ added: count });
-  else printLine(`added ${count} ACL${count === 1 ? '' : 's'}`);
+  else printLine(`added ${countText(count, 'ACL')}`);
 }
 
 export async function removeAcls(admin: Admin, options: AclCommandOptions): Promise<void> {
@@ -70,7 +71,7 @@ export async function removeAcls(admin: Admin, options: AclCommandOptions): Prom
   let count = 0;
   for (const one of parseAcls(words)) count += await deleteEntries(admin, one);
   if (options.json) printJson({ removed: count });
-  else printLine(`removed ${count} ACL${count === 1 ? '' : 's'}`);
+  else printLine(`removed ${countText(count, 'ACL')}`);
 }
 
 function asToolOptions(options: AclCommandOptions): ToolOptions {

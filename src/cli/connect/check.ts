@@ -1,5 +1,6 @@
 /** `odradek connect check`: validates connector files and worker properties. It does not connect to Kafka. */
 
+import { countText } from '../../base/text/plural.ts';
 import { UserError } from '../../base/user-error.ts';
 import { checkConnectors } from '../../connect/start/check-connectors.ts';
 import { readConnectorFiles } from '../../connect/start/connector-files.ts';
@@ -27,9 +28,7 @@ export async function checkConnect(
   for (const [at, { origin, config }] of connectors.entries()) {
     const { errors: messages, warnings: ignored } = results[at]!;
     const verdict =
-      messages.length === 0
-        ? 'is valid'
-        : `has ${messages.length} error${messages.length === 1 ? '' : 's'}`;
+      messages.length === 0 ? 'is valid' : `has ${countText(messages.length, 'error')}`;
     printLine(`${origin}: connector ${config.get('name')} ${verdict}`);
     for (const message of messages) printLine(`  ${message}`);
     for (const warning of ignored) printLine(`  warning: ${warning}`);

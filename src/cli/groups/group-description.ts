@@ -1,5 +1,6 @@
 /** `odradek groups describe`: state, members with their assignments, and offsets with lag. */
 
+import { countText } from '../../base/text/plural.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import type {
   DescribedGroup,
@@ -171,7 +172,7 @@ function stateLine(group: DescribedGroup): string {
   if (group.groupEpoch !== null) {
     facts.push(`epoch ${group.groupEpoch}`, `assignment epoch ${group.assignmentEpoch}`);
   }
-  facts.push(group.members.length === 1 ? '1 member' : `${group.members.length} members`);
+  facts.push(countText(group.members.length, 'member'));
   return printableText(`${group.groupId}  ${facts.join(', ')}`);
 }
 

@@ -1,5 +1,6 @@
 /** `odradek mirror TOPIC... --from`: checks the options and the topics, and prints the outcome of each copy. */
 
+import { countText } from '../../base/text/plural.ts';
 import { UserError } from '../../base/user-error.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
 import { Admin } from '../../client/admin/admin.ts';
@@ -96,7 +97,7 @@ async function copyAll(job: MirrorJob, topics: readonly MetadataResponseTopic[])
     if (copy.heldBack !== null) gaps.push(copy.heldBack);
   }
   const { schemas } = job;
-  if (schemas !== null) printLine(`copied ${counted(await schemas.finish(), 'schema')}`);
+  if (schemas !== null) printLine(`copied ${countText(await schemas.finish(), 'schema')}`);
   for (const warning of schemas?.warnings ?? []) printNote(`warning: ${warning}`);
   if (gaps.length === 0) return;
   throw new UserError(
@@ -106,7 +107,7 @@ async function copyAll(job: MirrorJob, topics: readonly MetadataResponseTopic[])
 
 async function verifyAll(job: MirrorJob, topics: readonly MetadataResponseTopic[]): Promise<void> {
   for (const topic of topics)
-    printLine(`verified ${counted(await verifyTopic(job, topic), 'record')} of ${topic.name}`);
+    printLine(`verified ${countText(await verifyTopic(job, topic), 'record')} of ${topic.name}`);
 }
 
 /** Returns the source's topics that `words` select. Throws if a name or a regular expression selects none. */
@@ -184,17 +185,13 @@ async function checkTarget(
 }
 
 function printCopy(name: string, { count, misplacedCount, hasMorePartitions }: TopicCopy): void {
-  printLine(`copied ${counted(count, 'record')} of ${name}`);
+  printLine(`copied ${countText(count, 'record')} of ${name}`);
   if (misplacedCount === 0) return;
   const cause = hasMorePartitions
     ? 'your topic has more partitions'
     : 'the schema ids in their keys were rewritten';
   printNote(
-    `warning: in ${name}, ${counted(misplacedCount, 'record')} will not share a partition with new records of the ` +
+    `warning: in ${name}, ${countText(misplacedCount, 'record')} will not share a partition with new records of the ` +
       `same key, because ${cause}. To move them, delete the topic and copy it with --repartition`,
   );
-}
-
-function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }

@@ -1,12 +1,13 @@
 /** `odradek partitions elect`: shows the partitions that need a leader election, and holds it with `--execute`. */
 
+import { countText } from '../../base/text/plural.ts';
 import { UserError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import type { ElectionType, PartitionResult } from '../../client/admin/partitions.ts';
 import { checkResponse } from '../../client/kafka-error.ts';
 import { type TopicPartition, topicPartitionKey } from '../../client/partition-offsets.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import { countText, type OutputOptions, printJson, printNote, printTable } from '../output.ts';
+import { type OutputOptions, printJson, printNote, printTable } from '../output.ts';
 import { checkPartitionResults } from './reassignments.ts';
 import { selectPartitions } from './select-partitions.ts';
 

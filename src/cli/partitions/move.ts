@@ -1,6 +1,7 @@
 /** `odradek partitions move` and `balance`: plan reassignments, show them, and start them with `--execute`. */
 
 import { byteSizeText } from '../../base/text/byte-size.ts';
+import { countText } from '../../base/text/plural.ts';
 import { UserError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import { topicPartitionKey } from '../../client/partition-offsets.ts';
@@ -13,7 +14,7 @@ import {
 } from '../../client/reassignment/cluster-state.ts';
 import { type Move, throttleReplication } from '../../client/reassignment/throttles.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import { countText, type OutputOptions, printJson, printNote, printTable } from '../output.ts';
+import { type OutputOptions, printJson, printNote, printTable } from '../output.ts';
 import { electAfterMove } from './elect.ts';
 import { awaitReassignments, checkPartitionResults, removeThrottles } from './reassignments.ts';
 import { selectPartitions } from './select-partitions.ts';

@@ -2,6 +2,7 @@
 
 import { type Backoff, backoffMs } from '../../base/backoff.ts';
 import { byteSizeText } from '../../base/text/byte-size.ts';
+import { countText } from '../../base/text/plural.ts';
 import { UserError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import type { PartitionResult, Reassignment } from '../../client/admin/partitions.ts';
@@ -20,7 +21,7 @@ import {
 } from '../../client/reassignment/throttles.ts';
 import { sleep } from '../../platform/timers.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import { countText, type OutputOptions, printJson, printNote, printTable } from '../output.ts';
+import { type OutputOptions, printJson, printNote, printTable } from '../output.ts';
 import { Progress } from '../progress.ts';
 import { selectPartitions } from './select-partitions.ts';
 

@@ -1,6 +1,7 @@
 /** `odradek produce`: produces records from the arguments, from a file, or from the lines of standard input. */
 
 import { statSync } from 'node:fs';
+import { countText } from '../../base/text/plural.ts';
 import { UserError } from '../../base/user-error.ts';
 import type { Client } from '../../client/client.ts';
 import { RetentionGuard } from '../../client/copy/retention-guard.ts';
@@ -464,6 +465,6 @@ function report(producer: Producer, topic: string, options: ProduceOptions): voi
         : firstOffset === lastOffset
           ? ` at offset ${firstOffset}`
           : `, offsets ${firstOffset} to ${lastOffset}`;
-    printNote(`${count} record${count === 1 ? '' : 's'} to ${topic}-${partition}${offsets}`);
+    printNote(`${countText(count, 'record')} to ${topic}-${partition}${offsets}`);
   }
 }

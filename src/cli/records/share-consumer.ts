@@ -1,4 +1,5 @@
 /** Runs a share consume command: fetches records from a share group, prints them, and acknowledges them. */
+import { countText } from '../../base/text/plural.ts';
 import { UserError } from '../../base/user-error.ts';
 import type { Client } from '../../client/client.ts';
 import { UnavailableError } from '../../client/kafka-error.ts';
@@ -193,7 +194,7 @@ class ShareConsumeLoop {
 
   private reportUnacknowledged(consumer: ShareConsumer): void {
     for (const { place, recordCount, reason } of consumer.takeUnacknowledged()) {
-      const records = recordCount === 1 ? '1 record' : `${recordCount} records`;
+      const records = countText(recordCount, 'record');
       printNote(
         `${topicPartitionKey(place)}: ${records} will be redelivered to this group: ${reason}`,
       );

@@ -1,5 +1,7 @@
 /** `odradek replay`: replays a recording made by `odradek start --record`, and prints the selected events. */
+
 import { excerpt } from '../../base/text/excerpt.ts';
+import { countText } from '../../base/text/plural.ts';
 import { UserError } from '../../base/user-error.ts';
 import { inspectConnections } from '../../broker/admin/inspect-connections.ts';
 import { inspectPartitions } from '../../broker/admin/inspect-partitions.ts';
@@ -147,7 +149,7 @@ function reportEnding(
   ending: ReplayEnding | null,
   printsRequests: boolean,
 ): void {
-  const ticks = `${tickCount} ${tickCount === 1 ? 'tick' : 'ticks'}`;
+  const ticks = countText(tickCount, 'tick');
   switch (ending?.kind) {
     case undefined:
       printNote(`stopped after ${ticks}: the output is identical up to this point`);

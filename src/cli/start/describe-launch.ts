@@ -1,3 +1,4 @@
+import { plural } from '../../base/text/plural.ts';
 import { pathWord } from '../../platform/process/shell-word.ts';
 import { DOCKER_LISTENER, hostAndPortText, isAnyHost } from '../../protocol/config/endpoints.ts';
 import type { Announcement } from '../../start/addresses.ts';
@@ -100,7 +101,7 @@ export function findReachWarning(launch: Launch): string | null {
       security.login === null
         ? 'can read and write all data. Add --user to require a password'
         : 'can connect with a password';
-    const opened = `${ports.length === 1 ? 'port' : 'ports'} ${ports.join(', ')}`;
+    const opened = `${plural(ports.length, 'port')} ${ports.join(', ')}`;
     const where = isAnyHost(docker.bind) ? 'all network interfaces' : docker.bind;
     return `--docker opens ${opened} on ${where}: every machine that reaches this one ${access}`;
   }

@@ -1,5 +1,6 @@
 /** The text of `odradek verify`. A directory's damage precedes its logs, and the last line is the verdict. */
 
+import { countText } from '../../base/text/plural.ts';
 import { SNAPSHOT_SUFFIX } from '../../broker/log/file-names.ts';
 import type { Drop } from '../../broker/runtime/offline/repair-directory.ts';
 import type {
@@ -7,7 +8,7 @@ import type {
   VerificationResult,
 } from '../../broker/runtime/offline/verify-directory.ts';
 import { METADATA_PARTITION_DIRECTORY } from '../../broker/storage/storage-format.ts';
-import { countText, printLine } from '../output.ts';
+import { printLine } from '../output.ts';
 
 export function printReport(results: readonly VerificationResult[], showsPlan: boolean): void {
   for (const result of results) {

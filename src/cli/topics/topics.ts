@@ -1,5 +1,6 @@
 /** `odradek topics`: create, list, delete and alter. */
 
+import { countText } from '../../base/text/plural.ts';
 import { UserError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import { topicResource } from '../../client/admin/configs.ts';
@@ -45,7 +46,7 @@ export async function createTopic(
     return;
   }
   for (const { name, errorCode, numPartitions } of results) {
-    const count = `${numPartitions} partition${numPartitions === 1 ? '' : 's'}`;
+    const count = countText(numPartitions, 'partition');
     printLine(errorCode === ErrorCode.NONE ? `created ${name}, ${count}` : `${name} exists`);
   }
 }

@@ -1,5 +1,7 @@
 /** Formats numbers, sizes and times for display. */
+
 import { byteSizeText } from '../../base/text/byte-size.ts';
+import { plural } from '../../base/text/plural.ts';
 
 const NUMBERS: Intl.NumberFormat = new Intl.NumberFormat('en-US', { maximumFractionDigits: 1 });
 const COMPACT: Intl.NumberFormat = new Intl.NumberFormat('en-US', {
@@ -31,7 +33,7 @@ export function formatSize(bytes: number | null): string {
 
 /** Formats a count with its noun: `3 partitions`, `1 partition`. */
 export function formatCount(value: number | null, noun: string): string {
-  return `${formatNumber(value)} ${noun}${value === 1 ? '' : 's'}`;
+  return `${formatNumber(value)} ${plural(value, noun)}`;
 }
 
 /** Formats a time in the browser's time zone, with milliseconds. A value outside the `Date` range stays a number. */

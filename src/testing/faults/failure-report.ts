@@ -1,6 +1,7 @@
 /** Formats the report for a failed test: the recent client requests, what each pending request waits for, and hints. */
 
 import { excerpt } from '../../base/text/excerpt.ts';
+import { countText } from '../../base/text/plural.ts';
 import { withoutCommands } from '../../base/text/workflow-commands.ts';
 import { openRequests } from '../../broker/inspect/open-requests.ts';
 import type { ProcessView } from '../../broker/inspect/process-view.ts';
@@ -99,9 +100,7 @@ function sentText({ api, version, clientId, ...request }: ReportedRequest): stri
     }),
     ...groups.map((group) => `group ${group}`),
     ...(transactionalId === null ? [] : [`transactional id ${transactionalId}`]),
-    ...(recordCount === undefined
-      ? []
-      : [`${recordCount} ${recordCount === 1 ? 'record' : 'records'}`]),
+    ...(recordCount === undefined ? [] : [countText(recordCount, 'record')]),
   ];
   const what = about.length === 0 ? '' : `: ${about.join(', ')}`;
   const answered = errors.length === 0 ? '' : `, returned ${errors.join(' and ')}`;

@@ -1,5 +1,6 @@
 /** Implements `kafka.faults` and `kafka.requests`: fault injection and the request log. */
 
+import { countText } from '../../base/text/plural.ts';
 import type { KafkaConfig } from '../../broker/core/config/kafka-config.ts';
 import { usesTieredStorage } from '../../broker/core/config/tiered-storage-config.ts';
 import type { ClientEventListener } from '../../broker/core/hints/client-events.ts';
@@ -217,7 +218,7 @@ export class TestFaults implements Faults {
     const { times } = rule;
     if (count > times)
       throw new FaultError(`cannot wait for ${count} hits: the fault has times: ${times}`);
-    const wanted = `${count} ${count === 1 ? 'hit' : 'hits'} of ${JSON.stringify(rule.options)}`;
+    const wanted = `${countText(count, 'hit')} of ${JSON.stringify(rule.options)}`;
     const waiting = waitFor(wanted, timeoutMs, async () => {
       if (rule.hitCount >= count || isRemoved()) return { found: undefined };
       if (rule.failure !== null) throw new FaultError(rule.failure);

@@ -1,5 +1,7 @@
 /** Implements `kafka.group` for all group types: waits for members and for progress, and resets offsets. */
+
 import { isDeepStrictEqual } from 'node:util';
+import { countText } from '../../base/text/plural.ts';
 import type { Client } from '../../client/client.ts';
 import { topicPartitionKey } from '../../client/partition-offsets.ts';
 import { checkOptions, type OptionTypes } from '../../start/option-validation.ts';
@@ -56,7 +58,8 @@ export function testGroup(
     ready: async (options = {}) => {
       checkOptions('ready', options, READY_OPTION_TYPES);
       checkCount('members', options.members);
-      const count = options.members === undefined ? 'members' : countOf(options.members);
+      const count =
+        options.members === undefined ? 'members' : countText(options.members, 'member');
       const wanted = `${count} of group ${groupId} with a stable assignment`;
       const { timeoutMs = defaultTimeoutMs } = options;
       return wait(wanted, timeoutMs, (it) => pollReady(client, insight, it, options, timeoutMs));
@@ -132,10 +135,6 @@ function hasSettled({ state, isShareGroup, members }: GroupView): boolean {
   return !isShareGroup || members.every(({ assignment }) => Object.keys(assignment).length > 0);
 }
 
-function countOf(members: number): string {
-  return members === 1 ? '1 member' : `${members} members`;
-}
-
 async function describe(client: Client, { state, members }: GroupView): Promise<string> {
   if (state === 'Dead') return noSuchGroupText(client);
   const named = members.map(({ clientId, assignment }) => {
@@ -145,7 +144,7 @@ async function describe(client: Client, { state, members }: GroupView): Promise<
     return `${clientId} with ${topics.length === 0 ? 'nothing' : topics.join(' ')}`;
   });
   const who = named.length === 0 ? '' : `: ${named.join(', ')}`;
-  return `it is ${state}, with ${countOf(members.length)}${who}`;
+  return `it is ${state}, with ${countText(members.length, 'member')}${who}`;
 }
 
 function lagText({ topic, partition, offset, end }: Progress): string {

@@ -1,4 +1,5 @@
 /** Creates topics through a broker in this process. That needs no listener, and therefore no credentials. */
+import { plural } from '../../base/text/plural.ts';
 import type { BrokerProcess } from '../../broker/runtime/broker-process.ts';
 import { checkResponse } from '../../client/kafka-error.ts';
 import { keepProcessAlive } from '../../platform/process/keep-process-alive.ts';
@@ -18,7 +19,7 @@ export async function createTopicsInProcess(
 ): Promise<void> {
   const names = Object.keys(topics);
   if (names.length === 0) return;
-  const wanted = `${names.length === 1 ? 'topic' : 'topics'} ${names.join(', ')} to be created`;
+  const wanted = `${plural(names.length, 'topic')} ${names.join(', ')} to be created`;
   const creatable = Object.entries(topics).map(([name, options]) => {
     const { partitions = -1, replicationFactor = -1, config = {} } = options;
     const configs = [...overridesFrom(config)].map(([key, value]) => ({ name: key, value }));

@@ -1,7 +1,9 @@
 /** Reads a topic from its beginning, with `read_committed` isolation. */
+
 import { inspect } from 'node:util';
 import { findLikelyTypo } from '../../base/text/likely-typo.ts';
 import { nearestWord } from '../../base/text/nearest-word.ts';
+import { countText } from '../../base/text/plural.ts';
 import type { Client } from '../../client/client.ts';
 import type { Consumer } from '../../client/consumer/consumer.ts';
 import { OutOfRangeError } from '../../client/consumer/consumer-errors.ts';
@@ -72,7 +74,7 @@ export async function readRecords(
         deletionHint(topic, reader.startByPartition),
     };
   };
-  const wanted = count === undefined ? 'the records' : countOf(count);
+  const wanted = count === undefined ? 'the records' : countText(count, 'record');
   return waitFor(`${wanted} in ${place}`, timeoutMs, tolerateOutages(client, look));
 }
 
@@ -82,17 +84,13 @@ function missingTopicWarning(topic: string, names: readonly string[]): string {
   return `topic ${topic} does not exist, so it has no records${hint}`;
 }
 
-function countOf(count: number): string {
-  return count === 1 ? '1 record' : `${count} records`;
-}
-
 function describe(first: readonly TestRecord[], count: number): string {
   if (count === 0) return 'there are none';
   const shown = first.map(({ partition, offset, key, value }) => {
     return inspect({ partition, offset, key, value }, { breakLength: Infinity, depth: 4 });
   });
   if (count > shown.length) shown.push('…');
-  return `there ${count === 1 ? 'is' : 'are'} ${countOf(count)}\n  ${shown.join('\n  ')}`;
+  return `there ${count === 1 ? 'is' : 'are'} ${countText(count, 'record')}\n  ${shown.join('\n  ')}`;
 }
 
 function abortedText(countByPartition: ReadonlyMap<number, number>): string {

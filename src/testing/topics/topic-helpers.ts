@@ -1,5 +1,6 @@
 /** Creates topics, and writes and reads their records. The JavaScript API and the HTTP API share these operations. */
 
+import { plural } from '../../base/text/plural.ts';
 import type { Client } from '../../client/client.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import { framedPart, type RecordPart } from '../../schema/core/schema-id.ts';
@@ -71,7 +72,7 @@ export async function seed(
   const entries = Object.entries(topics);
   if (entries.length === 0) return;
   for (const [name, topic] of entries) checkTopic(name, topic);
-  const wanted = `${entries.length === 1 ? 'topic' : 'topics'} ${Object.keys(topics).join(', ')}`;
+  const wanted = `${plural(entries.length, 'topic')} ${Object.keys(topics).join(', ')}`;
   await withinTimeout(`${wanted} to be created`, timeoutMs, async (deadline) => {
     const recordsByTopic = new Map<string, readonly NewRecord[]>();
     for (const [name, topic] of entries) {

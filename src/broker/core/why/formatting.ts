@@ -1,4 +1,5 @@
 /** Formats the numbers, durations and names in explanations. */
+import { plural } from '../../../base/text/plural.ts';
 
 const SECOND_MS = 1000;
 const MINUTE_MS = 60 * SECOND_MS;
@@ -21,8 +22,8 @@ export function numberText(count: number): string {
 }
 
 /** Formats a count with its noun: `1 record`, `1,204 records`. */
-export function formatCount(count: number, one: string, several: string = `${one}s`): string {
-  return `${numberText(count)} ${count === 1 ? one : several}`;
+export function formatCount(count: number, one: string, several?: string): string {
+  return `${numberText(count)} ${plural(count, one, several)}`;
 }
 
 /** Formats a duration: `0.4 s`, `14 s`, `2 min 5 s`, `3 d`. */
@@ -66,7 +67,7 @@ export function formatList(words: readonly string[]): string {
 
 /** Formats broker ids: `broker 1`, `brokers 1 and 2`. */
 export function formatBrokers(ids: readonly number[]): string {
-  return `${ids.length === 1 ? 'broker' : 'brokers'} ${formatList(ids.map(String))}`;
+  return `${plural(ids.length, 'broker')} ${formatList(ids.map(String))}`;
 }
 
 /** Formats an elapsed time: `just now`, `14 s ago`. */

@@ -1,4 +1,5 @@
 /** `kafka-reassign-partitions --execute`: validates a reassignment file, sets the throttles, and starts the reassignment. */
+import { plural } from '../../../base/text/plural.ts';
 import { UserError } from '../../../base/user-error.ts';
 import type { Admin } from '../../../client/admin/admin.ts';
 import type { PartitionResult } from '../../../client/admin/partitions.ts';
@@ -21,7 +22,7 @@ import type { ToolOptions } from '../tool-options.ts';
 import { describeAssignments, UNKNOWN_PARTITION } from './generate-assignment.ts';
 import { duplicatesOf, readReassignmentFile, reassignmentJson } from './json-files.ts';
 import { startLogDirMoves } from './log-dir-moves.ts';
-import { plural, ReassignmentFailure } from './tool-output.ts';
+import { ReassignmentFailure } from './tool-output.ts';
 
 /** The default of `--timeout`. */
 export const LOG_DIR_TIMEOUT_MS = 10_000;
@@ -71,7 +72,9 @@ export async function executeAssignment(admin: Admin, options: ToolOptions): Pro
   if (failures.length > 0)
     throw new ReassignmentFailure(['Error reassigning partition(s):', ...failures].join('\n'));
   const started = [...assignments].sort(compareTopicPartitions).map(topicPartitionKey);
-  printLine(`Successfully started partition ${plural('reassignment', started)} for ${started}`);
+  printLine(
+    `Successfully started partition ${plural(started.length, 'reassignment')} for ${started}`,
+  );
   await startLogDirMoves(admin, logDirMoves, timeoutMs);
 }
 

@@ -1,4 +1,5 @@
 /** The part of kafka-reassign-partitions that moves replicas between the log directories of a broker. */
+import { plural } from '../../../base/text/plural.ts';
 import { UserError } from '../../../base/user-error.ts';
 import type { Admin } from '../../../client/admin/admin.ts';
 import { errorText } from '../../../client/error-text.ts';
@@ -9,7 +10,7 @@ import { sleep } from '../../../platform/timers.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { printLine } from '../../output.ts';
 import type { LogDirMove } from './json-files.ts';
-import { plural, ReassignmentFailure } from './tool-output.ts';
+import { ReassignmentFailure } from './tool-output.ts';
 
 export function sortedMoves(moves: readonly LogDirMove[]): LogDirMove[] {
   return [...moves].sort((a, b) => a.brokerId - b.brokerId || compareTopicPartitions(a, b));
@@ -35,7 +36,7 @@ export async function startLogDirMoves(
     if (pending.length === 0) return;
     if (Date.now() >= endMs) {
       throw new ReassignmentFailure(
-        `Timed out before log directory ${plural('move', pending)} could be started for: ${pending.map(replicaKey)}`,
+        `Timed out before log directory ${plural(pending.length, 'move')} could be started for: ${pending.map(replicaKey)}`,
       );
     }
     await sleep(RETRY_BACKOFF_MS);

@@ -1,5 +1,7 @@
 /** `kafka-reassign-partitions --list`, `--verify` and `--cancel`: the actions for a reassignment that has started. */
+
 import { inHashOrder, inHashOrderBy } from '../../../base/text/java-hash.ts';
+import { plural } from '../../../base/text/plural.ts';
 import type { Admin } from '../../../client/admin/admin.ts';
 import { compareTopicPartitions, topicPartitionKey } from '../../../client/partition-offsets.ts';
 import {
@@ -18,7 +20,7 @@ import { failureLines, LOG_DIR_TIMEOUT_MS } from './execute-assignment.ts';
 import { describeAssignments } from './generate-assignment.ts';
 import { readReassignmentFile } from './json-files.ts';
 import { logDirMoveStatus, sortedMoves, startLogDirMoves } from './log-dir-moves.ts';
-import { plural, ReassignmentFailure } from './tool-output.ts';
+import { ReassignmentFailure } from './tool-output.ts';
 
 export async function listAssignments(admin: Admin): Promise<void> {
   const reassignments = await currentReassignments(admin);
@@ -82,11 +84,11 @@ export async function cancelAssignment(admin: Admin, options: ToolOptions): Prom
     const targets = moving.map((it) => ({ ...it, replicas: null }));
     const failures = failureLines(await admin.partitions.alterReassignments(targets));
     if (failures.length > 0) {
-      const heading = `Error cancelling partition ${plural('reassignment', failures)} for:`;
+      const heading = `Error cancelling partition ${plural(failures.length, 'reassignment')} for:`;
       throw new ReassignmentFailure([heading, ...failures].join('\n'));
     }
     printLine(
-      `Successfully cancelled partition ${plural('reassignment', moving)} for: ${moving.map(topicPartitionKey)}`,
+      `Successfully cancelled partition ${plural(moving.length, 'reassignment')} for: ${moving.map(topicPartitionKey)}`,
     );
   }
   // Moving a replica to the directory that holds it cancels its move.
@@ -109,9 +111,11 @@ async function clearThrottles(admin: Admin, assignments: readonly Assignment[]):
     [...new Set([...(await admin.cluster.nodeIds()), ...named])],
     (id) => id,
   );
-  printLine(`Clearing broker-level throttles on ${plural('broker', brokerIds)} ${brokerIds}`);
+  printLine(
+    `Clearing broker-level throttles on ${plural(brokerIds.length, 'broker')} ${brokerIds}`,
+  );
   await clearBrokerThrottles(admin, brokerIds);
   const topics = inHashOrder(assignments.map(({ topic }) => topic));
-  printLine(`Clearing topic-level throttles on ${plural('topic', topics)} ${topics}`);
+  printLine(`Clearing topic-level throttles on ${plural(topics.length, 'topic')} ${topics}`);
   await clearTopicThrottles(admin, topics);
 }

@@ -3,7 +3,3 @@ import { UserError } from '../../../base/user-error.ts';
 
 /** A failure that the tool prints as it is. It prints any other error after `Error: `. */
 export class ReassignmentFailure extends UserError {}
-
-export function plural(noun: string, items: readonly unknown[]): string {
-  return items.length === 1 ? noun : `${noun}s`;
-}

@@ -1,5 +1,7 @@
 /** The first page: the health of brokers and partitions, the findings, and the traffic of the last hour. */
+
 import type { ComponentChildren, JSX } from 'preact';
+import { plural } from '../../../base/text/plural.ts';
 import type { BrokerSummary, HistoryPoint, Overview } from '../../monitor/overview-types.ts';
 import { get } from '../api-client.ts';
 import { LoadStatus, Name, PageHeader, State, Table } from '../components.tsx';
@@ -100,8 +102,7 @@ function Figures(overview: Overview): JSX.Element {
         <small>of {formatCount(partitionCount, 'partition')}</small>
       </Figure>
       <Figure name="Offline" isBad={offlineCount > 0}>
-        {formatNumber(offlineCount)}{' '}
-        <small>{offlineCount === 1 ? 'partition' : 'partitions'}</small>
+        {formatNumber(offlineCount)} <small>{plural(offlineCount, 'partition')}</small>
       </Figure>
     </ul>
   );

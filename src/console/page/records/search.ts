@@ -1,4 +1,5 @@
 /** The state of a streamed search for one page of records, and how the page describes it. */
+import { plural } from '../../../base/text/plural.ts';
 import type { RecordRequest, RecordView, ScanProgress } from '../../api-types.ts';
 import { formatCount, formatNumber } from '../format.ts';
 
@@ -30,7 +31,7 @@ export function withReport(
 
 export function searchStatus(found: SearchResults, isRunning: boolean): string {
   const { records, scanned, passed, total, state, isForward } = found;
-  const matches = `${formatNumber(records.length)} ${records.length === 1 ? 'match' : 'matches'}`;
+  const matches = `${formatNumber(records.length)} ${plural(records.length, 'match', 'matches')}`;
   const searched = `${formatNumber(passed)} of ${formatCount(total, 'record')}`;
   if (state === 'exhausted') {
     return `${matches} in ${formatCount(Math.min(scanned, total), 'record')}, up to the ${isForward ? 'newest' : 'oldest'}`;

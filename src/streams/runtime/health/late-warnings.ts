@@ -1,3 +1,4 @@
+import { plural } from '../../../base/text/plural.ts';
 import { nowMs, wallMs } from '../../../platform/real-time.ts';
 import type { LateRecords } from '../../core/task/task.ts';
 
@@ -41,7 +42,7 @@ function describe(step: string, { count, origin, timestamp, timeMs }: LateRecord
         'in the future. Set "maxFuture" on the source to reject such records.'
       : 'A longer "grace" accepts such records, and "onLate" can send them to a topic.';
   return (
-    `step ${step} dropped ${count} late ${count === 1 ? 'record' : 'records'}. The last, at offset ${origin.offset} of ` +
+    `step ${step} dropped ${count} late ${plural(count, 'record')}. The last, at offset ${origin.offset} of ` +
     `${origin.topic}-${origin.partition}, is ${timeMs - timestamp} ms behind the stream time ${timeMs}. ${advice}`
   );
 }
