@@ -1,5 +1,6 @@
 /** Topic partitions, and the lookup of their offsets with one ListOffsets request per leader. */
 
+import { getOrMake } from '../base/collections/maps.ts';
 import { countText } from '../base/text/plural.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { listOffsets } from '../protocol/generated/list-offsets.ts';
@@ -60,11 +61,7 @@ export function groupByTopic<Place extends TopicPartition>(
   places: readonly Place[],
 ): Map<string, Place[]> {
   const byTopic: Map<string, Place[]> = new Map();
-  for (const place of places) {
-    const ofTopic = byTopic.get(place.topic);
-    if (ofTopic === undefined) byTopic.set(place.topic, [place]);
-    else ofTopic.push(place);
-  }
+  for (const place of places) getOrMake(byTopic, place.topic, () => []).push(place);
   return byTopic;
 }
 
@@ -74,11 +71,8 @@ export function groupByLeader<Led extends PartitionWithLeader>(
 ): Map<number, Map<string, Led[]>> {
   const byLeader: Map<number, Map<string, Led[]>> = new Map();
   for (const partition of partitions) {
-    const byTopic = byLeader.get(partition.leaderId) ?? new Map<string, Led[]>();
-    byLeader.set(partition.leaderId, byTopic);
-    const ofTopic = byTopic.get(partition.topic);
-    if (ofTopic === undefined) byTopic.set(partition.topic, [partition]);
-    else ofTopic.push(partition);
+    const byTopic = getOrMake(byLeader, partition.leaderId, () => new Map<string, Led[]>());
+    getOrMake(byTopic, partition.topic, () => []).push(partition);
   }
   return byLeader;
 }

@@ -1,5 +1,6 @@
 /** Metrics of the broker's lifecycle state, the metadata log, the quorum and the cluster. */
 
+import { getOrMake } from '../../base/collections/maps.ts';
 import type { MetricsText } from '../../base/text/metrics-text.ts';
 import type { LifecyclePhase } from '../../broker/controller/broker-lifecycle.ts';
 import { isAdvice } from '../../broker/inspect/cluster-health.ts';
@@ -41,9 +42,7 @@ export function writeClusterMetrics(text: MetricsText, broker: Parts, view: Proc
   const families = new Map<string, Metric[]>();
   for (const metric of metadataMetrics(broker, view.nowMs(), view.wallMs())) {
     const name = exportedName(metric);
-    const family = families.get(name);
-    if (family === undefined) families.set(name, [metric]);
-    else family.push(metric);
+    getOrMake(families, name, () => []).push(metric);
   }
   for (const [name, metrics] of families) {
     const { group, name: ownName } = metrics[0]!;

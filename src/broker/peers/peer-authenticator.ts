@@ -3,6 +3,7 @@
  * them.
  */
 
+import { getOrMake } from '../../base/collections/maps.ts';
 import type { PeerRole } from '../../protocol/config/endpoints.ts';
 import {
   SaslClientAuthenticator,
@@ -66,11 +67,6 @@ export class PeerAuthenticator {
       this.config = config;
       this.credentialsByRole.clear();
     }
-    let credentials = this.credentialsByRole.get(role);
-    if (credentials === undefined) {
-      credentials = readPeerCredentials(config, role);
-      this.credentialsByRole.set(role, credentials);
-    }
-    return credentials;
+    return getOrMake(this.credentialsByRole, role, () => readPeerCredentials(config, role));
   }
 }

@@ -2,6 +2,7 @@
  * Decodes the requests of a recording that its replay has not reached, without a broker. This shows what clients sent to
  * another version, whose replay diverges.
  */
+import { getOrMake } from '../../base/collections/maps.ts';
 import type { Api } from '../../protocol/api.ts';
 import { HEADER_PREFIX_BYTES, requestHeaderVersion } from '../../protocol/api-keys.ts';
 import { readRequestHeader } from '../../protocol/generated/headers.ts';
@@ -32,9 +33,7 @@ export class UnreplayedRequests {
     const position = this.frameCount++;
     if (connectionId < 0) return;
     const key = keyOf(connectionId, frame);
-    const positions = this.queued.get(key);
-    if (positions === undefined) this.queued.set(key, [position]);
-    else positions.push(position);
+    getOrMake(this.queued, key, () => []).push(position);
   }
 
   onTaken(connectionId: number, frame: Buffer): void {

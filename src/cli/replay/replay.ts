@@ -1,5 +1,4 @@
 /** `odradek replay`: replays a recording made by `odradek start --record`, and prints the selected events. */
-
 import { excerpt } from '../../base/text/excerpt.ts';
 import { countText } from '../../base/text/plural.ts';
 import { UserError } from '../../base/user-error.ts';

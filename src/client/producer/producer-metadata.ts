@@ -1,4 +1,5 @@
 /** The metadata of a producer's topics. Concurrent lookups of one topic share a request. */
+import { getOrMake } from '../../base/collections/maps.ts';
 import { nowMs } from '../../platform/real-time.ts';
 import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts';
 import type { Client } from '../client.ts';
@@ -44,12 +45,7 @@ export class ProducerMetadata {
   load(name: string): Promise<MetadataResponseTopic> {
     const topic = this.fresh(name);
     if (topic !== undefined) return Promise.resolve(topic);
-    let lookup = this.lookupByName.get(name);
-    if (lookup === undefined) {
-      lookup = this.lookUp(name);
-      this.lookupByName.set(name, lookup);
-    }
-    return lookup;
+    return getOrMake(this.lookupByName, name, () => this.lookUp(name));
   }
 
   private async lookUp(name: string): Promise<MetadataResponseTopic> {

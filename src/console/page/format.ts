@@ -1,5 +1,4 @@
 /** Formats numbers, sizes and times for display. */
-
 import { byteSizeText } from '../../base/text/byte-size.ts';
 import { plural } from '../../base/text/plural.ts';
 

@@ -2,6 +2,7 @@
  * Config definitions: type, default, valid values and update mode. The data comes from
  * `src/protocol/schema/configs.table`; this file adds types and lookups.
  */
+import { getOrMake } from '../../base/collections/maps.ts';
 import { configReasons, configRows } from '../../protocol/generated/config-rows.ts';
 
 export type ConfigSet = 'broker' | 'topic' | 'group' | 'client-metrics' | 'odradek';
@@ -52,11 +53,7 @@ function newDefinitionsBySet(): ReadonlyMap<string, Definitions> {
   for (const row of configRows) {
     const [set, name, type, defaultValue, validValues, importance, flags, effectCell] = row;
     const [effect, reason = ''] = effectCell.split(' ') as [ConfigEffect, string?];
-    let definitions = bySet.get(set);
-    if (definitions === undefined) {
-      definitions = new Map();
-      bySet.set(set, definitions);
-    }
+    const definitions = getOrMake(bySet, set, () => new Map());
     const required = defaultValue === 'required';
     definitions.set(name, {
       name,

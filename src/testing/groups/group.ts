@@ -1,5 +1,4 @@
 /** Implements `kafka.group` for all group types: waits for members and for progress, and resets offsets. */
-
 import { isDeepStrictEqual } from 'node:util';
 import { countText } from '../../base/text/plural.ts';
 import type { Client } from '../../client/client.ts';

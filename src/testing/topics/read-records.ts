@@ -1,5 +1,4 @@
 /** Reads a topic from its beginning, with `read_committed` isolation. */
-
 import { inspect } from 'node:util';
 import { findLikelyTypo } from '../../base/text/likely-typo.ts';
 import { nearestWord } from '../../base/text/nearest-word.ts';

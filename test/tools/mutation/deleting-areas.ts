@@ -46,6 +46,7 @@ export const DELETING_AREAS: readonly Area[] = [
       'containers/image/runtime/record-directory',
       'containers/docker/(record-generations|recreation|container-labels|data-guard)',
       'containers/docker/(kafka-data|hidden-data|earlier-data|deleting-script)',
+      'containers/compose/script-commands',
       'cli/compose/(plan-containers|plan-services|run-steps|run-in-project)',
     ),
     functions: {

@@ -7,6 +7,7 @@
  * current leader. A duplicate marker is harmless.
  */
 
+import { getOrMake } from '../../../base/collections/maps.ts';
 import type { Uuid } from '../../../base/uuid.ts';
 import { ErrorCode, errorName, isRetriable } from '../../../protocol/error-codes.ts';
 import type {
@@ -196,12 +197,7 @@ export class MarkerSender {
   }
 
   private destinationOf(brokerId: number): Destination {
-    let destination = this.destinations.get(brokerId);
-    if (destination === undefined) {
-      destination = { queued: [], inFlight: null };
-      this.destinations.set(brokerId, destination);
-    }
-    return destination;
+    return getOrMake(this.destinations, brokerId, () => ({ queued: [], inFlight: null }));
   }
 
   private flush(brokerId: number, destination: Destination): void {
@@ -218,11 +214,7 @@ export class MarkerSender {
 
   private requestOf(orders: readonly PendingMarker[]): WriteTxnMarkersRequest {
     const bySend = new Map<StartedMarkers, PendingMarker[]>();
-    for (const order of orders) {
-      const same = bySend.get(order.send);
-      if (same === undefined) bySend.set(order.send, [order]);
-      else same.push(order);
-    }
+    for (const order of orders) getOrMake(bySend, order.send, () => []).push(order);
     const request: WriteTxnMarkersRequest = { markers: [] };
     const times: (number | undefined)[] = [];
     for (const [send, ofSend] of bySend) {
@@ -259,11 +251,8 @@ function topicsOf(
   orders: readonly PendingMarker[],
 ): { name: string; partitionIndexes: number[] }[] {
   const indexesByTopic = new Map<string, number[]>();
-  for (const { topic, partition } of orders) {
-    const indexes = indexesByTopic.get(topic);
-    if (indexes === undefined) indexesByTopic.set(topic, [partition]);
-    else indexes.push(partition);
-  }
+  for (const { topic, partition } of orders)
+    getOrMake(indexesByTopic, topic, () => []).push(partition);
   return [...indexesByTopic].map(([name, partitionIndexes]) => ({ name, partitionIndexes }));
 }
 

@@ -3,17 +3,14 @@
  * closes, so the next consumer in a test does not wait for a dead member's session timeout. It is off by default,
  * because Apache Kafka waits. Static members are never evicted, since their purpose is to survive a restart.
  */
+import { getOrMake } from '../../../base/collections/maps.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { dropMember, onMembersRemoved, removePendingMember } from './classic/rebalance.ts';
 import type { ClassicGroup, Decision } from './group-state.ts';
 
 export function trackConnection(d: Decision, group: ClassicGroup, connectionId: number): void {
   if (!d.soft.config.evictOnDisconnect || connectionId < 0) return;
-  let groupIds = d.soft.groupIdsByConnection.get(connectionId);
-  if (groupIds === undefined) {
-    groupIds = new Set();
-    d.soft.groupIdsByConnection.set(connectionId, groupIds);
-  }
+  const groupIds = getOrMake(d.soft.groupIdsByConnection, connectionId, () => new Set());
   groupIds.add(group.groupId);
 }
 

@@ -221,16 +221,8 @@ function putOffset(
   partition: number,
   value: StoredOffset,
 ): void {
-  let byTopic = hard.offsetsByGroup.get(groupId);
-  if (byTopic === undefined) {
-    byTopic = new Map();
-    hard.offsetsByGroup.set(groupId, byTopic);
-  }
-  let byPartition = byTopic.get(topic);
-  if (byPartition === undefined) {
-    byPartition = new Map();
-    byTopic.set(topic, byPartition);
-  }
+  const byTopic = getOrMake(hard.offsetsByGroup, groupId, () => new Map());
+  const byPartition = getOrMake(byTopic, topic, () => new Map());
   byPartition.set(partition, value);
 }
 

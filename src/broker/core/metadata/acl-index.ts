@@ -217,12 +217,11 @@ export class AclIndex {
   }
 
   private typed(type: number): TypedAcls {
-    let acls = this.byType.get(type);
-    if (acls === undefined) {
-      acls = { literal: new Map(), prefixed: new Map(), countByPrefixLength: new Map() };
-      this.byType.set(type, acls);
-    }
-    return acls;
+    return getOrMake(this.byType, type, () => ({
+      literal: new Map(),
+      prefixed: new Map(),
+      countByPrefixLength: new Map(),
+    }));
   }
 
   private remember(

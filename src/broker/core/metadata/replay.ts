@@ -7,6 +7,7 @@
  * transaction.
  */
 import { assert, unreachable } from '../../../base/assert.ts';
+import { getOrMake } from '../../../base/collections/maps.ts';
 import { ConfigResourceType } from '../../../protocol/config/resource-type.ts';
 import {
   type MetadataDelta,
@@ -324,11 +325,7 @@ function replayUserScramCredential(
   delta: MetadataDelta,
 ): void {
   delta.scramChanged = true;
-  let credentials = image.scram.get(record.mechanism);
-  if (credentials === undefined) {
-    credentials = new Map();
-    image.scram.set(record.mechanism, credentials);
-  }
+  const credentials = getOrMake(image.scram, record.mechanism, () => new Map());
   // Copy the bytes: those of a decoded record are views that would keep the whole read buffer alive.
   credentials.set(record.name, {
     salt: Buffer.from(record.salt),

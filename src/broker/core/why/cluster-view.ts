@@ -2,6 +2,7 @@
  * Combines the facts of several brokers. A group's coordinator knows its members, the leaders of its partitions know
  * what these members fetch, and a third broker may coordinate the transaction that blocks them.
  */
+import { getOrMake } from '../../../base/collections/maps.ts';
 import { javaAddress } from '../../../base/text/java-address.ts';
 import { likelyNames } from '../../../base/text/nearest-word.ts';
 import type { Reason } from './explanation.ts';
@@ -111,12 +112,9 @@ export class ClusterView implements WhyView {
 
   fetchActivityOf(clientId: string, clientHost: string): FetchActivity {
     const key = `${clientHost} ${clientId}`;
-    let reader = this.readerByMember.get(key);
-    if (reader === undefined) {
-      reader = fetchActivityOf(this.clientsByMember.get(key) ?? []);
-      this.readerByMember.set(key, reader);
-    }
-    return reader;
+    return getOrMake(this.readerByMember, key, () =>
+      fetchActivityOf(this.clientsByMember.get(key) ?? []),
+    );
   }
 
   deliveriesOf(groupId: string): readonly DeliveryFacts[] {
@@ -152,7 +150,5 @@ export class ClusterView implements WhyView {
 }
 
 function append<Item>(lists: Map<string, Item[]>, key: string, item: Item): void {
-  const list = lists.get(key);
-  if (list === undefined) lists.set(key, [item]);
-  else list.push(item);
+  getOrMake(lists, key, () => []).push(item);
 }

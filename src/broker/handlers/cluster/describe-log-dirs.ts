@@ -1,5 +1,6 @@
 /** DescribeLogDirs lists this broker's log directories and the replicas in them. */
 
+import { getOrMake } from '../../../base/collections/maps.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type {
   DescribeLogDirsRequest,
@@ -41,9 +42,7 @@ export function handleDescribeLogDirs(
 }
 
 function add(logsByDirectory: Map<LogDirectory, Log[]>, log: Log): void {
-  const logs = logsByDirectory.get(log.logDirectory);
-  if (logs === undefined) logsByDirectory.set(log.logDirectory, [log]);
-  else logs.push(log);
+  getOrMake(logsByDirectory, log.logDirectory, () => []).push(log);
 }
 
 /** Returns the requested partitions by topic, or null if all are requested. */
@@ -95,11 +94,7 @@ function describeTopics(
 ): DescribeLogDirsResponseDescribeLogDirsTopic[] {
   const byName = new Map<string, DescribeLogDirsResponseDescribeLogDirsTopic>();
   for (const log of logs) {
-    let topic = byName.get(log.topic);
-    if (topic === undefined) {
-      topic = { name: log.topic, partitions: [] };
-      byName.set(log.topic, topic);
-    }
+    const topic = getOrMake(byName, log.topic, () => ({ name: log.topic, partitions: [] }));
     // A future replica's lag is relative to the current log's end; a current replica's lag is relative to the high
     // watermark.
     const original = broker.partitions.find(log.topic, log.partition)?.log;

@@ -28,6 +28,7 @@ import { updateFeaturesApi } from '../../../protocol/generated/update-features.t
 import { updateRaftVoterApi } from '../../../protocol/generated/update-raft-voter.ts';
 import { voteApi } from '../../../protocol/generated/vote.ts';
 import { reportingHeartbeatApi } from '../../../protocol/log-end-reports.ts';
+import { electLeadersError } from '../../core/controller/partitions/elect-leaders.ts';
 import { CLUSTER_DENIED } from '../../security/authorization/config-access.ts';
 import { onCluster } from '../../security/authorization/request-rules.ts';
 import { onlyOn, type ServedApi, serve } from '../served-api.ts';
@@ -48,7 +49,7 @@ import { createPartitionsError, handleCreatePartitions } from './create-partitio
 import { createTopicsError, handleCreateTopics } from './create-topics.ts';
 import { deleteTopicsError, handleDeleteTopics } from './delete-topics.ts';
 import { handleDescribeQuorum } from './describe-quorum.ts';
-import { electLeadersError, handleElectLeaders } from './elect-leaders.ts';
+import { handleElectLeaders } from './elect-leaders.ts';
 import { handleIncrementalAlterConfigs } from './incremental-alter-configs.ts';
 import {
   handleListPartitionReassignments,

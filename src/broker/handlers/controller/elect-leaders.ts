@@ -7,7 +7,6 @@ import type {
   ElectLeadersResponse,
 } from '../../../protocol/generated/elect-leaders.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
-import type { ApiError } from '../../core/controller/api-error.ts';
 import type { ControllerPorts } from './controller-ports.ts';
 
 export function handleElectLeaders(
@@ -17,15 +16,4 @@ export function handleElectLeaders(
 ): void {
   const { ticket } = context;
   broker.controller.submit({ kind: 'electLeaders', ticket, request });
-}
-
-export function electLeadersError(
-  error: ApiError,
-  { topicPartitions }: ElectLeadersRequest,
-): ElectLeadersResponse {
-  const replicaElectionResults = (topicPartitions ?? []).map(({ topic, partitions }) => ({
-    topic,
-    partitionResult: partitions.map((partitionId) => ({ partitionId, ...error })),
-  }));
-  return { throttleTimeMs: 0, errorCode: error.errorCode, replicaElectionResults };
 }

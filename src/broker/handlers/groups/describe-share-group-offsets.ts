@@ -2,6 +2,7 @@
  * DescribeShareGroupOffsets returns a group's start offset in each partition, from the share coordinator, and its lag
  * (KIP-1226), computed from the partition's end offset.
  */
+import { getOrMake } from '../../../base/collections/maps.ts';
 import { ZERO_UUID } from '../../../base/uuid.ts';
 import { AclOperation } from '../../../protocol/acl.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -197,11 +198,7 @@ export function onShareEndOffsets(
   const topicById: Map<string, DescribeShareGroupOffsetsResponseTopic> = new Map();
   let nextEnd = 0;
   partitions.forEach(({ topicId, topicName, partition }, i) => {
-    let topic = topicById.get(topicId);
-    if (topic === undefined) {
-      topic = { topicName, topicId, partitions: [] };
-      topicById.set(topicId, topic);
-    }
+    const topic = getOrMake(topicById, topicId, () => ({ topicName, topicId, partitions: [] }));
     const summary = summaries[i]!;
     const end = hasLag(summary) ? ends[nextEnd++]! : null;
     topic.partitions.push(describePartition(partition, summary, end));

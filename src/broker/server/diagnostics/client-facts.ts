@@ -1,4 +1,5 @@
 /** Collects what this broker knows about its clients: their connections, current requests and recent errors. */
+import { getOrMake } from '../../../base/collections/maps.ts';
 import { operationName, resourceTypeName } from '../../../protocol/acl.ts';
 import { apiName } from '../../../protocol/api-keys.ts';
 import type { Connection } from '../../connections/connection.ts';
@@ -210,9 +211,7 @@ function waitingProduces(broker: RequestPorts, nowMs: number): Map<number, Produ
     const slot = broker.connections.findSlot(ticket);
     if (place.kind !== 'parkedProduce' || slot === undefined) return;
     const facts = { waitingMs: nowMs - slot.takenAtMs, partitions: place.partitions };
-    const known = byConnection.get(slot.connectionId);
-    if (known === undefined) byConnection.set(slot.connectionId, [facts]);
-    else known.push(facts);
+    getOrMake(byConnection, slot.connectionId, () => []).push(facts);
   });
   return byConnection;
 }

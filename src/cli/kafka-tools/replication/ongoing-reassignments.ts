@@ -1,5 +1,4 @@
 /** `kafka-reassign-partitions --list`, `--verify` and `--cancel`: the actions for a reassignment that has started. */
-
 import { inHashOrder, inHashOrderBy } from '../../../base/text/java-hash.ts';
 import { plural } from '../../../base/text/plural.ts';
 import type { Admin } from '../../../client/admin/admin.ts';

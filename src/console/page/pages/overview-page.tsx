@@ -1,5 +1,4 @@
 /** The first page: the health of brokers and partitions, the findings, and the traffic of the last hour. */
-
 import type { ComponentChildren, JSX } from 'preact';
 import { plural } from '../../../base/text/plural.ts';
 import type { BrokerSummary, HistoryPoint, Overview } from '../../monitor/overview-types.ts';

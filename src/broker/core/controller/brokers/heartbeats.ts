@@ -3,6 +3,7 @@
  * This is soft state: heartbeats are not written to the log, so a newly active controller grants every unfenced broker
  * a full session instead of guessing how much of the old one was left.
  */
+import { getOrMake } from '../../../../base/collections/maps.ts';
 import type { MetadataImageView } from '../../metadata/image.ts';
 
 type Session = { readonly brokerEpoch: number; readonly endMs: number };
@@ -92,12 +93,11 @@ export class Heartbeats {
   }
 
   progressOf(brokerId: number): Progress {
-    let progress = this.progressByBroker.get(brokerId);
-    if (progress === undefined) {
-      progress = { metadataOffset: -1, registrationOffset: -1, shutdownOffset: -1 };
-      this.progressByBroker.set(brokerId, progress);
-    }
-    return progress;
+    return getOrMake(this.progressByBroker, brokerId, () => ({
+      metadataOffset: -1,
+      registrationOffset: -1,
+      shutdownOffset: -1,
+    }));
   }
 
   isShuttingDown(brokerId: number): boolean {

@@ -49,7 +49,7 @@ export function decideElectLeaders(
   const replicaElectionResults: ElectLeadersResponseReplicaElectionResult[] = [];
   if (!isKnown) {
     const message = `Unknown election type ${electionType}`;
-    return refused(request, apiError(ErrorCode.INVALID_REQUEST, message));
+    return electLeadersError(apiError(ErrorCode.INVALID_REQUEST, message), request);
   }
   const newRecords: MetadataRecord[] = [];
   if (topicPartitions === null) {
@@ -73,12 +73,15 @@ export function decideElectLeaders(
     }
   }
   const excess = recordsError(context.image, newRecords);
-  if (excess !== null) return refused(request, excess);
+  if (excess !== null) return electLeadersError(excess, request);
   for (const record of newRecords) records.push(record);
   return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, replicaElectionResults };
 }
 
-function refused({ topicPartitions }: ElectLeadersRequest, error: ApiError): ElectLeadersResponse {
+export function electLeadersError(
+  error: ApiError,
+  { topicPartitions }: ElectLeadersRequest,
+): ElectLeadersResponse {
   const replicaElectionResults = (topicPartitions ?? []).map(({ topic, partitions }) => ({
     topic,
     partitionResult: partitions.map((partitionId) => ({ partitionId, ...error })),

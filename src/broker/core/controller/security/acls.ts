@@ -5,6 +5,7 @@
  * Soft state: `aclKeys` indexes the ACLs in the image, because searching all of them for a duplicate would make bulk
  * creation quadratic.
  */
+import { getOrMake } from '../../../../base/collections/maps.ts';
 import { parseSubnet } from '../../../../base/ip-address.ts';
 import { randomUuid, type Uuid } from '../../../../base/uuid.ts';
 import {
@@ -214,11 +215,12 @@ export function describeAcls(
     if (!matchesFilter(acl, filter)) continue;
     const { resourceType, resourceName, patternType } = acl;
     const key = `${resourceType} ${patternType} ${resourceName}`;
-    let resource = byPattern.get(key);
-    if (resource === undefined) {
-      resource = { resourceType, resourceName, patternType, acls: [] };
-      byPattern.set(key, resource);
-    }
+    const resource = getOrMake(byPattern, key, () => ({
+      resourceType,
+      resourceName,
+      patternType,
+      acls: [],
+    }));
     const { principal, host, operation, permissionType } = acl;
     resource.acls.push({ principal, host, operation, permissionType });
   }

@@ -5,6 +5,7 @@
  * on an unfenced broker. After as many partitions as there are unfenced brokers, racks and brokers are shuffled, so
  * that the same brokers do not always share partitions.
  */
+import { getOrMake } from '../../../../base/collections/maps.ts';
 import type { Prng } from '../../../../base/prng.ts';
 import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import { type ApiError, apiError } from '../api-error.ts';
@@ -152,11 +153,7 @@ function placementError(brokers: readonly UsableBroker[], factor: number): ApiEr
 function rackList(brokers: readonly UsableBroker[], prng: Prng): Rack[] {
   const byRack = new Map<string | null, UsableBroker[]>();
   const sorted = [...brokers].sort((a, b) => a.brokerId - b.brokerId);
-  for (const broker of sorted) {
-    const members = byRack.get(broker.rack);
-    if (members === undefined) byRack.set(broker.rack, [broker]);
-    else members.push(broker);
-  }
+  for (const broker of sorted) getOrMake(byRack, broker.rack, () => []).push(broker);
   const named = [...byRack].sort(([a], [b]) => {
     if (a === null || b === null) return a === null ? -1 : 1;
     return a < b ? -1 : 1;

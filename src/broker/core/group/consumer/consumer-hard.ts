@@ -7,6 +7,7 @@
  */
 import { unreachable } from '../../../../base/assert.ts';
 import type { MutableMap } from '../../../../base/collections/draft-map.ts';
+import { getOrMake } from '../../../../base/collections/maps.ts';
 import type { Uuid } from '../../../../base/uuid.ts';
 import type { Assignment } from '../modern/assignment.ts';
 import {
@@ -289,11 +290,7 @@ function ownAll(group: ConsumerGroup, member: ConsumerMember): void {
   for (const partitions of [member.assigned, member.pendingRevocation]) {
     for (const [topicId, epochs] of partitions) {
       if (epochs.size === 0) continue;
-      let owners = group.ownerByPartition.get(topicId);
-      if (owners === undefined) {
-        owners = new Map();
-        group.ownerByPartition.set(topicId, owners);
-      }
+      const owners = getOrMake(group.ownerByPartition, topicId, () => new Map());
       for (const partition of epochs.keys()) owners.set(partition, member.memberId);
     }
   }

@@ -4,6 +4,7 @@
  * fenced when one expires.
  */
 import { type DeadlineHeap, newDeadline } from '../../../../base/collections/deadline-heap.ts';
+import { getOrMake } from '../../../../base/collections/maps.ts';
 import type { ConsumerMember } from '../consumer/consumer-hard.ts';
 import { findModernGroup } from '../group-kinds.ts';
 import type {
@@ -18,20 +19,15 @@ import type { StreamsMember } from '../streams/streams-hard.ts';
 import type { ModernGroupView } from './modern-hard.ts';
 
 export function modernSoftOf(soft: GroupSoft, groupId: string): ModernSoft {
-  let modern = soft.modernSoftByGroup.get(groupId);
-  if (modern === undefined) {
-    modern = {
-      metadataVersion: -1,
-      regex: newDeadline<GroupTimer>({ kind: 'consumerRegex', groupId }),
-      patternsToResolve: [],
-      regexMatching: null,
-      regexReader: null,
-      regexRetryAtMs: -Infinity,
-      byMember: new Map(),
-    };
-    soft.modernSoftByGroup.set(groupId, modern);
-  }
-  return modern;
+  return getOrMake(soft.modernSoftByGroup, groupId, () => ({
+    metadataVersion: -1,
+    regex: newDeadline<GroupTimer>({ kind: 'consumerRegex', groupId }),
+    patternsToResolve: [],
+    regexMatching: null,
+    regexReader: null,
+    regexRetryAtMs: -Infinity,
+    byMember: new Map(),
+  }));
 }
 
 export function scheduleMember(
@@ -43,11 +39,7 @@ export function scheduleMember(
   memberEpoch: number = -1,
 ): void {
   const { byMember } = modernSoftOf(d.soft, groupId);
-  let timers = byMember.get(memberId);
-  if (timers === undefined) {
-    timers = new Map();
-    byMember.set(memberId, timers);
-  }
+  const timers = getOrMake(byMember, memberId, () => new Map());
   let timer = timers.get(kind);
   const isStale =
     timer !== undefined && 'memberEpoch' in timer.event && timer.event.memberEpoch !== memberEpoch;

@@ -3,6 +3,7 @@
  * more members than partitions, the same number of members. Members' partition counts differ by at most one, and
  * members keep their partitions where possible.
  */
+import { getOrMake } from '../../../../base/collections/maps.ts';
 import type { Uuid } from '../../../../base/uuid.ts';
 import type { AssignorMember } from '../assignors/assignor.ts';
 import type { Assignment } from '../modern/assignment.ts';
@@ -53,11 +54,7 @@ type SubscriberSet = { readonly topicIds: readonly Uuid[]; readonly members: rea
 function subscriberSets({ memberById }: ShareAssignorInput): SubscriberSet[] {
   const membersByTopic: Map<Uuid, string[]> = new Map();
   for (const [memberId, { topicIds }] of memberById) {
-    for (const topicId of topicIds) {
-      const members = membersByTopic.get(topicId);
-      if (members === undefined) membersByTopic.set(topicId, [memberId]);
-      else members.push(memberId);
-    }
+    for (const topicId of topicIds) getOrMake(membersByTopic, topicId, () => []).push(memberId);
   }
   const isHomogeneous = [...membersByTopic.values()].every(
     (members) => members.length === memberById.size,
@@ -81,9 +78,7 @@ function spread(slots: readonly Slot[], sharers: readonly AssignedMember[]): voi
   for (const { slots: indexes, assigned } of sharers) {
     for (const index of [...indexes].sort((a, b) => a - b)) {
       const { topicId, partition } = slots[index]!;
-      const partitions = assigned.get(topicId);
-      if (partitions === undefined) assigned.set(topicId, [partition]);
-      else partitions.push(partition);
+      getOrMake(assigned, topicId, () => []).push(partition);
     }
   }
 }
@@ -97,11 +92,7 @@ function keep(
 ): void {
   const indexByTopic: Map<Uuid, Map<number, number>> = new Map();
   slots.forEach(({ topicId, partition }, index) => {
-    let indexes = indexByTopic.get(topicId);
-    if (indexes === undefined) {
-      indexes = new Map();
-      indexByTopic.set(topicId, indexes);
-    }
+    const indexes = getOrMake(indexByTopic, topicId, () => new Map());
     indexes.set(partition, index);
   });
   for (const sharer of sharers) {

@@ -4,6 +4,7 @@
  * partitions are assigned, and no revocation is needed, because several members may share a partition.
  */
 import { assert } from '../../../../base/assert.ts';
+import { getOrMake } from '../../../../base/collections/maps.ts';
 import type { Uuid } from '../../../../base/uuid.ts';
 import type { AssignorMember } from '../assignors/assignor.ts';
 import { type Assignment, EMPTY_TARGET, isSameTarget, topicIdsOf } from '../modern/assignment.ts';
@@ -44,11 +45,7 @@ export function hasUnassigned({ d, group }: ShareWorkingState): boolean {
   const assigned: Map<Uuid, Set<number>> = new Map();
   for (const target of group.targetByMember.values()) {
     for (const [topicId, partitions] of target) {
-      let all = assigned.get(topicId);
-      if (all === undefined) {
-        all = new Set();
-        assigned.set(topicId, all);
-      }
+      const all = getOrMake(assigned, topicId, () => new Set());
       for (const partition of partitions) all.add(partition);
     }
   }

@@ -3,6 +3,7 @@
  * A partition is assigned only after its state is initialized, and a group is deleted only after all its state is. The
  * reply to a command lists the partitions that the caller must have the share coordinator initialize or delete.
  */
+import { getOrMake } from '../../../../base/collections/maps.ts';
 import type { Uuid } from '../../../../base/uuid.ts';
 import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import type { Decision, GroupSoft, ShareSoft } from '../group-state.ts';
@@ -29,12 +30,11 @@ import {
 const RETRY_MS = 1000;
 
 export function shareSoftOf(soft: GroupSoft, groupId: string): ShareSoft {
-  let share = soft.shareSoftByGroup.get(groupId);
-  if (share === undefined) {
-    share = { settled: null, retryAtMsByTopic: new Map(), firstCountByTopic: new Map() };
-    soft.shareSoftByGroup.set(groupId, share);
-  }
-  return share;
+  return getOrMake(soft.shareSoftByGroup, groupId, () => ({
+    settled: null,
+    retryAtMsByTopic: new Map(),
+    firstCountByTopic: new Map(),
+  }));
 }
 
 /**

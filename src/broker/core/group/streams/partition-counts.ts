@@ -4,6 +4,7 @@
  * the subtopology that writes it, or that of the topics it is co-partitioned with. A changelog topic gets one partition
  * per task.
  */
+import { getOrMake } from '../../../../base/collections/maps.ts';
 import { inHashOrder } from '../../../../base/text/java-hash.ts';
 import type { StreamsGroupTopologyValueSubtopology } from '../../../../protocol/generated/streams-group-records.ts';
 import { JavaQueue } from './java-order.ts';
@@ -57,9 +58,7 @@ function countRepartitionTopics(
   subtopologies.forEach(({ repartitionSourceTopics }, index) => {
     for (const { name, partitions } of repartitionSourceTopics) {
       if (partitions !== 0) counts.set(name, partitions);
-      const readers = readersByTopic.get(name);
-      if (readers === undefined) readersByTopic.set(name, [index]);
-      else readers.push(index);
+      getOrMake(readersByTopic, name, () => []).push(index);
     }
   });
   const largestSource = (index: number): number => {

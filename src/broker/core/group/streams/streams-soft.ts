@@ -1,5 +1,6 @@
 /** Creates and deletes the soft state of streams groups, which is not persisted. */
 import { newDeadline } from '../../../../base/collections/deadline-heap.ts';
+import { getOrMake } from '../../../../base/collections/maps.ts';
 import type { StreamsGroupHeartbeatRequest } from '../../../../protocol/generated/streams-group-heartbeat.ts';
 import type {
   Decision,
@@ -11,20 +12,15 @@ import type {
 import { cancelMemberTimers, forgetModernSoft } from '../modern/member-timers.ts';
 
 export function streamsSoftOf(soft: GroupSoft, groupId: string): StreamsSoft {
-  let streams = soft.streamsSoftByGroup.get(groupId);
-  if (streams === undefined) {
-    streams = {
-      resolvedTopology: null,
-      initialDelay: newDeadline<GroupTimer>({ kind: 'streamsInitialDelay', groupId }),
-      shutdownMemberId: null,
-      endpointEpoch: 0,
-      offsetsByMember: new Map(),
-      description: null,
-      descriptionDueMs: -Infinity,
-    };
-    soft.streamsSoftByGroup.set(groupId, streams);
-  }
-  return streams;
+  return getOrMake(soft.streamsSoftByGroup, groupId, () => ({
+    resolvedTopology: null,
+    initialDelay: newDeadline<GroupTimer>({ kind: 'streamsInitialDelay', groupId }),
+    shutdownMemberId: null,
+    endpointEpoch: 0,
+    offsetsByMember: new Map(),
+    description: null,
+    descriptionDueMs: -Infinity,
+  }));
 }
 
 const NO_OFFSETS: ReportedOffsets = { taskOffsets: [], taskEndOffsets: [] };

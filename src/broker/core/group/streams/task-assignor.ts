@@ -5,6 +5,7 @@
  * is below its quota. The remaining tasks go to the process with the fewest tasks per member. Standby tasks are then
  * assigned in the same way, and a process never gets the same task twice.
  */
+import { getOrMake } from '../../../../base/collections/maps.ts';
 import { inComputedHashOrder, inHashOrder } from '../../../../base/text/java-hash.ts';
 import { JavaQueue } from './java-order.ts';
 import { type TaskOwner, TaskProcess, taskCountOf } from './task-process.ts';
@@ -261,9 +262,7 @@ function idsOf({ tasks }: Draft, numbers: ReadonlySet<number>): TaskIds {
   const ids: Map<string, number[]> = new Map();
   for (const number of [...numbers].sort((a, b) => a - b)) {
     const { subtopologyId, partition } = tasks[number]!;
-    const partitions = ids.get(subtopologyId);
-    if (partitions === undefined) ids.set(subtopologyId, [partition]);
-    else partitions.push(partition);
+    getOrMake(ids, subtopologyId, () => []).push(partition);
   }
   return ids;
 }
