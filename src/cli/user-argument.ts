@@ -1,7 +1,7 @@
 /**
  * Parses `--user alice:secret`. An omitted password comes from the environment, which keeps it out of process listings.
  */
-import { holdsSecret } from '../base/text/secrets.ts';
+import { holdsSecret } from '../base/text/patterns/secrets.ts';
 import { UserError } from '../base/user-error.ts';
 
 const PASSWORD_VARIABLE = 'ODRADEK_PASSWORD';

@@ -2,7 +2,7 @@
  * The status of a setting. A plug-in that replaces a Java class declares every setting of that class as implemented,
  * unsupported or tuning, so that none is ignored unnoticed. The worker warns about all other names.
  */
-import { matchesGlob } from '../../base/text/glob.ts';
+import { matchesGlob } from '../../base/text/patterns/glob.ts';
 
 /**
  * Settings that are declared without a type. In a name, `*` stands for any text. A typed setting takes precedence over

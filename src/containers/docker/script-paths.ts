@@ -3,7 +3,7 @@
  * which files beside Kafka's data a service gets, and never whether a service can reach that data.
  */
 import { posix } from 'node:path';
-import { matchesGlob } from '../../base/text/glob.ts';
+import { matchesGlob } from '../../base/text/patterns/glob.ts';
 import type { ComposeService } from '../compose/file/service.ts';
 import { type ScriptCommand, scriptCommands } from '../compose/script-commands.ts';
 

@@ -2,7 +2,7 @@
 
 import { invalidValue, typeReason } from '../../base/text/config-def.ts';
 import { compileJavaLinear, JavaRegexError } from '../../base/text/java-regex/java-regex.ts';
-import { RE2_PATTERN_CHARS_MAX, type Re2 } from '../../base/text/re2.ts';
+import { RE2_PATTERN_CHARS_MAX, type Re2 } from '../../base/text/patterns/re2.ts';
 import type { NewOffset } from '../../client/commit-offsets.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import { type TopicPartition, topicPartitionKey } from '../../client/partition-offsets.ts';

@@ -3,7 +3,7 @@
  * are buffered until a request reads them. As with Java's consumer, the first read joins the group.
  */
 
-import type { Re2 } from '../../base/text/re2.ts';
+import type { Re2 } from '../../base/text/patterns/re2.ts';
 import type { Client } from '../../client/client.ts';
 import type { NewOffset } from '../../client/commit-offsets.ts';
 import type { CommittedOffset } from '../../client/committed-offsets.ts';

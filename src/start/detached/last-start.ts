@@ -4,7 +4,7 @@
  */
 import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { hasUrlWithPassword, holdsSecret } from '../../base/text/secrets.ts';
+import { hasUrlWithPassword, holdsSecret } from '../../base/text/patterns/secrets.ts';
 import { isPrivate, keepTemporaryFile } from '../../platform/files/temporary-files.ts';
 import { readBrokerEntries, removeBrokerEntry } from '../project/broker-entries.ts';
 import { privatePath } from '../project/private-directory.ts';

@@ -5,7 +5,7 @@
  * - A pattern from a remote client goes to `compileJavaLinear`, which cannot block the event loop.
  * - A pattern from the operator or a command line goes to `JavaRegex`, which backtracks as Java does.
  */
-import { compileRe2, compileRe2Search, type Re2 } from '../re2.ts';
+import { compileRe2, compileRe2Search, type Re2 } from '../patterns/re2.ts';
 import { JavaRegexError, unsupported } from './pattern-reader.ts';
 import { type Group, translate } from './translate.ts';
 

@@ -5,7 +5,7 @@
  */
 
 import { parseList } from '../../../base/text/config-def.ts';
-import { compileRe2 } from '../../../base/text/re2.ts';
+import { compileRe2 } from '../../../base/text/patterns/re2.ts';
 import {
   type ConfigDefinition,
   configDefinitions,

@@ -8,7 +8,7 @@
 import type { Deadline, DeadlineHeap } from '../../../base/collections/deadline-heap.ts';
 import type { SnapshotPeriod } from '../../../base/data-age.ts';
 import type { Prng } from '../../../base/prng.ts';
-import type { Re2 } from '../../../base/text/re2.ts';
+import type { Re2 } from '../../../base/text/patterns/re2.ts';
 import type { Uuid } from '../../../base/uuid.ts';
 import type {
   StreamsGroupDescribeResponseTaskOffset as TaskOffset,

@@ -1,8 +1,8 @@
 /** Recognizes dead-letter and retry topics and their error headers, and keeps what applications have written to them. */
 import { RecentItems } from '../../../base/collections/recent-items.ts';
 import { excerpt } from '../../../base/text/excerpt.ts';
+import { maskSecrets } from '../../../base/text/patterns/secrets.ts';
 import { printableText } from '../../../base/text/printable-text.ts';
-import { maskSecrets } from '../../../base/text/secrets.ts';
 import type { RecordHeader } from '../../../protocol/records/record-cursor.ts';
 import { type DeadLetterEvent, type ErrorEvent, keyOf } from './client-events.ts';
 import type { ReceivedRecords } from './received-records.ts';

@@ -3,7 +3,7 @@
  * (`ClientMetricsConfigs`). The broker asks a client for the metrics of all subscriptions that match that client.
  */
 import { crc32c } from '../../../base/crc32c.ts';
-import { compileRe2, type Re2 } from '../../../base/text/re2.ts';
+import { compileRe2, type Re2 } from '../../../base/text/patterns/re2.ts';
 import type { Uuid } from '../../../base/uuid.ts';
 import { configDefinitions } from '../../../protocol/config/config-definitions.ts';
 import { type ConfigValue, parseConfigValue } from '../../../protocol/config/config-value.ts';

@@ -2,7 +2,7 @@
  * The commands of the transaction coordinator, and its requests to the host. The request handlers have already looked
  * up topics and partitions; the core makes all decisions about producers and transactions.
  */
-import type { Re2 } from '../../../base/text/re2.ts';
+import type { Re2 } from '../../../base/text/patterns/re2.ts';
 import type { MarkerReceipt } from './marker-receipts.ts';
 import type { TransactionMetadata, TransactionTopic } from './transaction-hard.ts';
 

@@ -2,10 +2,7 @@
  * ElectLeaders triggers preferred or unclean leader elections. The handler submits the request to the controller
  * (core/controller/partitions/elect-leaders).
  */
-import type {
-  ElectLeadersRequest,
-  ElectLeadersResponse,
-} from '../../../protocol/generated/elect-leaders.ts';
+import type { ElectLeadersRequest } from '../../../protocol/generated/elect-leaders.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { ControllerPorts } from './controller-ports.ts';
 

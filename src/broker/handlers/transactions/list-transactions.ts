@@ -1,5 +1,5 @@
 /** ListTransactions (KIP-664, KIP-994, KIP-1152) returns the transactions of all shards on this broker. */
-import { compileRe2, RE2_PATTERN_CHARS_MAX, type Re2 } from '../../../base/text/re2.ts';
+import { compileRe2, RE2_PATTERN_CHARS_MAX, type Re2 } from '../../../base/text/patterns/re2.ts';
 import { AclOperation } from '../../../protocol/acl.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type {

@@ -1,6 +1,6 @@
 /** `odradek kafka-consumer-groups`: ConsumerGroupCommand of Apache Kafka. */
 
-import { compileRe2 } from '../../../base/text/re2.ts';
+import { compileRe2 } from '../../../base/text/patterns/re2.ts';
 import type { Admin } from '../../../client/admin/admin.ts';
 import type { ListedGroup } from '../../../client/admin/groups.ts';
 import { printLine, printNote } from '../../output.ts';

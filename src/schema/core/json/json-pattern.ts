@@ -6,7 +6,11 @@
 import { BoundedMatcher, type StepBudget } from '../../../base/text/java-regex/bounded-matcher.ts';
 import { compileJavaLinear, JavaRegexError } from '../../../base/text/java-regex/java-regex.ts';
 import { translate } from '../../../base/text/java-regex/translate.ts';
-import { compileRe2Search, RE2_PATTERN_CHARS_MAX, type Re2 } from '../../../base/text/re2.ts';
+import {
+  compileRe2Search,
+  RE2_PATTERN_CHARS_MAX,
+  type Re2,
+} from '../../../base/text/patterns/re2.ts';
 
 export type JsonPattern = {
   /**

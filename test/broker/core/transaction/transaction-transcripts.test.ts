@@ -1,6 +1,6 @@
 /** Transcripts of the transaction coordinator's core: test/fixtures/transcripts/transaction-*.txt. */
 import { describe, it } from 'vitest';
-import { compileRe2, type Re2 } from '../../../../src/base/text/re2.ts';
+import { compileRe2, type Re2 } from '../../../../src/base/text/patterns/re2.ts';
 import type { TransactionCommand } from '../../../../src/broker/core/transaction/transaction-command.ts';
 import {
   TRANSACTION_STATUS_NAMES,

@@ -1,5 +1,5 @@
 /** The accepted differences that follow from the heartbeats of a consumer group's members. */
-import { compileRe2 } from '../../../../src/base/text/re2.ts';
+import { compileRe2 } from '../../../../src/base/text/patterns/re2.ts';
 import type { Message } from '../../../support/tcp-client.ts';
 import { isMessage, valuesAt } from '../step.ts';
 import { type Accepted, earlier, kafkaMessage, parent, requested, type Scene } from './entry.ts';

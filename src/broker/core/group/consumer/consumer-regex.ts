@@ -6,7 +6,7 @@
  * every `group.consumer.regex.refresh.interval.ms`. A heartbeat within ten seconds of the group's last result schedules
  * nothing, even for a new expression.
  */
-import { compileRe2, RE2_PATTERN_CHARS_MAX } from '../../../../base/text/re2.ts';
+import { compileRe2, RE2_PATTERN_CHARS_MAX } from '../../../../base/text/patterns/re2.ts';
 import type {
   ConsumerWorkingState,
   Decision,

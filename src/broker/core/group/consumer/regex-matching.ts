@@ -2,7 +2,7 @@
  * Matches one regular expression against all topic names in slices, because a client can send an arbitrarily expensive
  * expression. Topics created during a match are picked up by the next one.
  */
-import { compileRe2 } from '../../../../base/text/re2.ts';
+import { compileRe2 } from '../../../../base/text/patterns/re2.ts';
 import type { Decision, RegexMatching, RegexReader } from '../group-state.ts';
 
 /**

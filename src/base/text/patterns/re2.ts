@@ -2,7 +2,7 @@
  * Compiles regular expressions in RE2's syntax, which match in linear time, so that no pattern from a client can block
  * the event loop. The package is loaded on first use.
  */
-import { loadPackage } from '../load-package.ts';
+import { loadPackage } from '../../load-package.ts';
 
 /** Length limit for client patterns, because matching takes time proportional to text length times pattern length. */
 export const RE2_PATTERN_CHARS_MAX = 1024;

@@ -1,4 +1,4 @@
-import { loadPackage } from '../load-package.ts';
+import { loadPackage } from '../../load-package.ts';
 
 type Picomatch = { isMatch(name: string, pattern: string, options: object): boolean };
 
