@@ -2,7 +2,6 @@
  * Producer ids and sequence numbers (KIP-98). A retried batch keeps its numbers, so the leader
  * recognizes it and writes it only once.
  */
-import { getOrMake } from '../../base/collections/maps.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { InitProducerIdRequest } from '../../protocol/generated/init-producer-id.ts';
 import {
@@ -40,10 +39,12 @@ export class ProducerIdentity {
   }
 
   sequenceOf(partitionName: string): Sequence {
-    return getOrMake(this.sequenceByPartition, partitionName, () => ({
-      ...this.producer,
-      next: 0,
-    }));
+    let sequence = this.sequenceByPartition.get(partitionName);
+    if (sequence === undefined) {
+      sequence = { ...this.producer, next: 0 };
+      this.sequenceByPartition.set(partitionName, sequence);
+    }
+    return sequence;
   }
 }
 
@@ -89,7 +90,9 @@ export class IdempotentIdentity {
     if (this.lease === null) return;
     const { identity, connection } = this.lease;
     this.lease = null;
-    getOrMake(idleByConnection, connection, () => []).push(identity);
+    const idle = idleByConnection.get(connection);
+    if (idle === undefined) idleByConnection.set(connection, [identity]);
+    else idle.push(identity);
   }
 
   /**

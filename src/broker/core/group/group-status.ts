@@ -133,14 +133,14 @@ export function memberSession(
   return streams && memberOf(context, groupId, streams, 'streams');
 }
 
-type WithoutOffsets = Omit<GroupStatus, 'offsets'>;
+type ProtocolStatus = Omit<GroupStatus, 'offsets' | 'hasQuickRestart'>;
 
 function ofMembers(
   groupId: string,
   protocol: GroupStatus['protocol'],
   state: string,
   members: readonly MemberStatus[],
-): WithoutOffsets {
+): ProtocolStatus {
   const unknown = { stateMs: null, gatheringEndsInMs: null, expected: [], problem: null };
   return { groupId, protocol, state, ...unknown, members };
 }
@@ -164,7 +164,7 @@ function timeLeft(
   return Math.max(0, timer.deadlineMs - nowMs);
 }
 
-function classicStatus(context: GroupLookupContext, group: ClassicGroup): WithoutOffsets {
+function classicStatus(context: GroupLookupContext, group: ClassicGroup): ProtocolStatus {
   const { state, currentStateTimestampMs, protocolName } = group;
   const isJoining = state === 'PreparingRebalance';
   const endsInMs = timeLeft(context, isJoining ? group.joinTimer : group.syncTimer);
@@ -220,7 +220,7 @@ function isAwaited(group: ClassicGroup, member: ClassicMember): boolean {
   return group.state === 'CompletingRebalance' && isLeader && member.awaitedSyncTicket === null;
 }
 
-function consumerStatus(context: GroupLookupContext, group: ConsumerGroupView): WithoutOffsets {
+function consumerStatus(context: GroupLookupContext, group: ConsumerGroupView): ProtocolStatus {
   const { groupId } = group;
   const members = [...group.memberById.values()].map((member): MemberStatus => {
     const own = member.classic?.sessionTimeoutMs;
@@ -252,7 +252,7 @@ function awaitedFor(
   return { isAwaited, awaitedEndsInMs };
 }
 
-function shareStatus(context: GroupLookupContext, group: ShareGroupView): WithoutOffsets {
+function shareStatus(context: GroupLookupContext, group: ShareGroupView): ProtocolStatus {
   const members = [...group.memberById.values()].map((member) => ({
     ...memberOf(context, group.groupId, member, 'share'),
     instanceId: null,
@@ -268,7 +268,7 @@ function shareStatus(context: GroupLookupContext, group: ShareGroupView): Withou
  * Returns the status of a streams group. Each member is reported as subscribed to all source topics of the topology,
  * and as assigned the partitions of its active tasks.
  */
-function streamsStatus(context: GroupLookupContext, group: StreamsGroupView): WithoutOffsets {
+function streamsStatus(context: GroupLookupContext, group: StreamsGroupView): ProtocolStatus {
   const { groupId } = group;
   const sources = new Map(
     (group.topology?.subtopologies ?? []).map((it) => [it.subtopologyId, sourcesOf(it)]),

@@ -34,6 +34,7 @@ const EMPTY: GroupStatus = {
   expected: [],
   problem: null,
   members: [],
+  hasQuickRestart: false,
   offsets: [{ topic: 'orders', partition: 0, offset: 7 }],
 };
 
