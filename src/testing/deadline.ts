@@ -2,7 +2,8 @@
  * The deadline of one helper call. The Kafka client retries with its own budgets, which can add up to minutes while a
  * cluster is unavailable, so every call races this deadline and does not rely on the client's timeouts.
  */
-import { clearInterval, nowMs, setInterval } from '../platform/real-time.ts';
+import { clearTimeout, nowMs, setTimeout } from '../platform/real-time.ts';
+import { TIMER_MAX_MS } from '../platform/timers.ts';
 
 /** The result of a race that the deadline has won. */
 export const TIMED_OUT: unique symbol = Symbol('timed out');
@@ -15,8 +16,8 @@ const GRACE_MS = 250;
  */
 const FIRST_RESPONSE_MS = 1250;
 /**
- * The interval at which the deadline is checked. The grace period is counted in these steps and not by the clock,
- * because a stalled event loop also stalls a broker in this process.
+ * The grace period is counted in steps of this length and not by the clock, because a stalled event loop also stalls a
+ * broker in this process.
  */
 const STEP_MS = 25;
 
@@ -58,14 +59,17 @@ export class Deadline {
    */
   race<Result>(work: Promise<Result>): Promise<Result | typeof TIMED_OUT> {
     return new Promise((resolve, reject) => {
-      const timer = setInterval(() => {
+      const nextStep = (): NodeJS.Timeout =>
+        setTimeout(step, Math.min(Math.max(this.remainingMs, STEP_MS), TIMER_MAX_MS));
+      const step = (): void => {
         if (this.remainingMs === 0) this.graceMs -= STEP_MS;
-        if (!this.isAbandoned) return;
-        clearInterval(timer);
-        resolve(TIMED_OUT);
-        this.onAbandoned();
-      }, STEP_MS);
-      work.finally(() => clearInterval(timer)).then(resolve, reject);
+        if (this.isAbandoned) {
+          resolve(TIMED_OUT);
+          this.onAbandoned();
+        } else timer = nextStep();
+      };
+      let timer = nextStep();
+      work.finally(() => clearTimeout(timer)).then(resolve, reject);
     });
   }
 }

@@ -26,8 +26,27 @@ export class WaitError extends Error {
 /** Reports the state of an operation that has reached its deadline. The caller of a helper gets a `WaitError`. */
 export class NotReadyError extends Error {}
 
-/** The result of one poll: the awaited value, or a description of the current state. */
-export type PollResult<Thing> = { readonly found: Thing } | { readonly instead: string };
+/**
+ * The result of one poll: the awaited value, or a description of the current state. `lastsMs` says that the result stays
+ * the same for so long, unless the watched topic or group changes.
+ */
+export type PollResult<Thing> =
+  | { readonly found: Thing }
+  | { readonly instead: string; readonly lastsMs?: number };
+
+/** One topic, or one group with the topics that it reads. */
+export type Watched = { readonly topic?: string | undefined; readonly group?: string | undefined };
+
+export type ChangeQuery = Watched & {
+  readonly since?: string | undefined;
+  readonly timeoutMs?: number;
+};
+
+/** Resolves to the version of the watched state, as soon as it differs from `since`, or else after `timeoutMs`. */
+export type AwaitChange = (query: ChangeQuery) => Promise<string>;
+
+/** The time between two polls. Its argument is how long the last result lasts. */
+type Pause = (lastsMs: number) => Promise<void>;
 
 /** What a failed wait asks the broker. `told` has the ids of the findings that its message already has. */
 export type CauseQuery = {
@@ -45,7 +64,9 @@ export const WAIT_OPTION_TYPES: OptionTypes<WaitOptions> = { timeoutMs: 'number'
 export const WAIT_TIMEOUT_MS = 4000;
 /** The default timeout for creating topics with their initial records. */
 export const SEED_TIMEOUT_MS = 30_000;
-const POLL_INTERVAL_MS = 10;
+export const POLL_INTERVAL_MS = 10;
+/** The longest pause. It bounds how late a wait notices what no version covers, such as a revoked ACL. */
+const PAUSE_MS_MAX = 1000;
 const NO_RESPONSE = 'the brokers did not respond';
 
 /**
@@ -56,9 +77,29 @@ export function waitFor<Thing>(
   wanted: string,
   timeoutMs: number,
   look: (deadline: Deadline) => Promise<PollResult<Thing>>,
-  why: () => Promise<string> = async () => '',
+  { why = async () => '', pause }: { why?: () => Promise<string>; pause?: Pause } = {},
 ): Promise<Thing> {
-  return keepProcessAlive(pollUntil(wanted, timeoutMs, look, why));
+  return keepProcessAlive(pollUntil(wanted, timeoutMs, look, why, pause));
+}
+
+/** Returns the pause of one wait, which lasts until the watched state changes. Without a version, the wait polls. */
+export function untilChanged(awaitChange: AwaitChange, watched: Watched): Pause {
+  let version: string | undefined;
+  /** The version from before the last poll. */
+  let since: string | undefined;
+  let isFirst = true;
+  const update = async (timeoutMs: number): Promise<void> => {
+    version = await awaitChange({ ...watched, since, timeoutMs }).catch(() => undefined);
+  };
+  return async (lastsMs) => {
+    // The wait goes on meanwhile, because the testing API of another process may have to load first.
+    if (isFirst) void update(0);
+    isFirst = false;
+    await sleep(POLL_INTERVAL_MS);
+    const restMs = Math.ceil(Math.min(lastsMs - POLL_INTERVAL_MS, PAUSE_MS_MAX));
+    if (since !== undefined && restMs > 0) await update(restMs);
+    since = version;
+  };
 }
 
 /**
@@ -102,6 +143,7 @@ export function causesText(lines: readonly string[]): string {
 export async function poll<Thing>(
   deadline: Deadline,
   look: (deadline: Deadline) => Promise<PollResult<Thing>>,
+  pause: Pause = () => sleep(POLL_INTERVAL_MS),
 ): Promise<Thing> {
   for (;;) {
     // The last poll starts after the deadline, because on a busy machine the condition may have come true since the
@@ -110,7 +152,7 @@ export async function poll<Thing>(
     const seen = await look(deadline);
     if ('found' in seen) return seen.found;
     if (isLast || deadline.isAbandoned) throw new NotReadyError(seen.instead);
-    await sleep(POLL_INTERVAL_MS);
+    await pause(Math.min(seen.lastsMs ?? 0, deadline.remainingMs));
   }
 }
 
@@ -131,17 +173,18 @@ async function pollUntil<Thing>(
   timeoutMs: number,
   look: (deadline: Deadline) => Promise<PollResult<Thing>>,
   why: () => Promise<string>,
+  pause: Pause | undefined,
 ): Promise<Thing> {
   checkTimeout(timeoutMs);
   const deadline = new Deadline(timeoutMs);
   let lastState = NO_RESPONSE;
-  const polling = poll(deadline, async () => {
+  const lookAndNote = async (): Promise<PollResult<Thing>> => {
     const seen = await look(deadline);
     if ('instead' in seen) lastState = seen.instead;
     return seen;
-  });
+  };
   try {
-    const found = await deadline.race(polling);
+    const found = await deadline.race(poll(deadline, lookAndNote, pause));
     if (found !== TIMED_OUT) return found;
   } catch (error) {
     if (!(error instanceof NotReadyError)) throw error;

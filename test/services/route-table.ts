@@ -181,6 +181,7 @@ const TESTING: readonly Row[] = [
   ['GET /testing/report', 'open'],
   ['POST /testing/causes', 'open'],
   ['GET /testing/connectors/:name', 'user', { status: 400 }],
+  ['GET /testing/changes', 'open', { query: 'topic=orders' }],
   ['GET /testing/positions', 'open', { query: 'group=billing' }],
   ['POST /testing/positions', 'open', { query: 'group=billing' }],
   ['GET /testing/brokers', 'open'],

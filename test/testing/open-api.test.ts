@@ -191,7 +191,10 @@ describe('a broker', () => {
       { withoutPosition: [] },
     ]);
     await ok('POST positions?group=billing');
+    const { version } = await ok('GET changes?topic=orders');
+    const changed = ok(`GET changes?topic=orders&since=${version}&${WAIT}`);
     await ok(`POST records/orders?${WAIT}`, { value: 'a' });
+    expect((await changed)['version']).not.toBe(version);
     expect(await ok(`GET groups/billing?caughtUp=true&${WAIT}`)).toMatchObject({
       offsets: [{ offset: 1 }],
     });

@@ -72,6 +72,12 @@ it('a read finds a topic that is created just after its lookup, without a warnin
     await client.getTopic('orders', true);
     return response;
   });
-  const result = await readRecords(client, 'orders', { timeoutMs: 60_000 }, async () => [], 1000);
+  const result = await readRecords(
+    { client, awaitChange: async () => '' },
+    'orders',
+    { timeoutMs: 60_000 },
+    async () => [],
+    1000,
+  );
   expect(result).toEqual({ records: [] });
 });

@@ -13,6 +13,7 @@ import {
   sendError,
 } from '../../http/service-app.ts';
 import type { ApiSettings } from '../../http/service-server.ts';
+import { TEST_HELPERS_CLIENT_ID } from '../../protocol/client-kind.ts';
 import type { RegistryEventListener } from '../../protocol/libraries/registry-events.ts';
 import { RegistryError } from '../../schema/core/registry/registry-error.ts';
 import { resolveContextPath } from './context-path.ts';
@@ -74,6 +75,9 @@ export function newRegistryApp(
       method,
       url: path,
       handler: async (request, reply) => {
+        // A test helper keeps the latest version until the topic changes, so it must see what the topic has now.
+        const isHelper = request.headers['user-agent'] === TEST_HELPERS_CLIENT_ID;
+        if (isHelper && request.params['version'] === 'latest') await registry.catchUp();
         return respond(request, reply, await handleWithRetryOn404(answer, registry, request));
       },
     });

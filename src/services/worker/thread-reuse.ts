@@ -4,6 +4,7 @@
  * message channel of its own, so nothing that a closed service still sends can reach the next broker.
  */
 import { MessageChannel } from 'node:worker_threads';
+import { clearTimeout, setTimeout } from '../../platform/real-time.ts';
 import type { FromWorker, ServiceName } from './messages.ts';
 import {
   type Runner,
@@ -24,15 +25,21 @@ type Thread = {
   readonly runner: Runner;
   /** The current user's listeners, or null while the thread is idle. */
   events: RunnerEvents | null;
+  expiry?: NodeJS.Timeout;
 };
 
 const idle: Set<Thread> = new Set();
-/** Threads are reused while this set is not empty. */
-const owners: Set<object> = new Set();
+/** Threads are reused while this map is not empty. Its values say how long a thread may be idle. */
+const owners: Map<object, number> = new Map();
 
 /** Keeps the threads of closed services until `endThreadReuse`. An idle thread does not keep the process alive. */
-export function reuseServiceThreads(owner: object): void {
-  owners.add(owner);
+export function reuseServiceThreads(owner: object, idleMsMax: number = Infinity): void {
+  owners.set(owner, idleMsMax);
+}
+
+/** Reuses threads for the test library. Jest loads that anew for each test file, so an idle thread must end by itself. */
+export function reuseThreadsOfTests(): void {
+  reuseServiceThreads(reuseThreadsOfTests, 5000);
 }
 
 /** Ends the idle threads, unless another owner still wants them. */
@@ -81,6 +88,9 @@ export function acquireServiceThread(options: RunnerOptions, events: RunnerEvent
 
 /** At the limit, the thread that has been idle longest ends, because no later broker may need its kind. */
 async function keepIdle(thread: Thread): Promise<void> {
+  const idleMsMax = Math.max(...owners.values());
+  const expire = (): unknown => idle.delete(thread) && thread.runner.terminate();
+  if (idleMsMax < Infinity) thread.expiry = setTimeout(expire, idleMsMax).unref();
   const [oldest] = idle.add(thread);
   if (idle.size <= IDLE_THREADS_MAX) return;
   idle.delete(oldest!);
@@ -99,7 +109,10 @@ export function preloadServiceThread(options: RunnerOptions): void {
 function takeThread({ entry, name, heapMegabytes }: RunnerOptions): Thread {
   const kind = `${name} ${heapMegabytes}`;
   for (const thread of idle) {
-    if (thread.kind === kind && idle.delete(thread)) return thread;
+    if (thread.kind !== kind) continue;
+    idle.delete(thread);
+    clearTimeout(thread.expiry);
+    return thread;
   }
   const runner = startServiceThread(
     { entry, name, heapMegabytes, youngMegabytes: YOUNG_MEGABYTES, settings: null },

@@ -35,7 +35,8 @@ export function prepareRegistry({
         port,
         listener: access?.listener,
       };
-      return { kind, ...(await startEmbeddedRegistry(options, access?.login ?? login, behavior)) };
+      const registry = await startEmbeddedRegistry(options, access?.login ?? login, behavior);
+      return { kind, topic: behavior.topic, ...registry };
     },
   };
 }

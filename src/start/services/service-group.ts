@@ -35,6 +35,10 @@ export class ServiceGroup {
     return Object.fromEntries(this.running.reverse().map(({ kind, url }) => [`${kind}Url`, url]));
   }
 
+  get registry(): RunningService | undefined {
+    return this.running.find(({ kind }) => kind === 'schemaRegistry');
+  }
+
   get connect(): EmbeddedConnect | null {
     return this.running.find(({ kind }) => kind === 'connect')?.connect ?? null;
   }

@@ -57,6 +57,8 @@ export type RunningService = {
   readonly url: string;
   /** Set if the service is a Connect worker. */
   readonly connect?: EmbeddedConnect;
+  /** The topic that stores a registry's schemas, unless it is the default one. */
+  readonly topic?: string | undefined;
   unref(): void;
   close(): Promise<void>;
 };

@@ -4,6 +4,7 @@ import { waitAtMost } from '../../platform/timers.ts';
 import { acceptedOf } from '../audit/audit-options.ts';
 import { type GroupInspector, producersIn } from '../groups/group-inspector.ts';
 import type { AuditOptions, AuditReport } from '../verdict/findings/report-types.ts';
+import type { AwaitChange } from '../wait.ts';
 import type { TestingClient } from './testing-client.ts';
 
 /** An explanation only extends the message of a wait that has already timed out, so it must not delay that error. */
@@ -16,6 +17,10 @@ export async function fetchAudit(api: TestingClient, options: AuditOptions): Pro
   return api.call('GET /testing/audit', {
     query: { accept: acceptedOf(options).join() || undefined },
   });
+}
+
+export function remoteChanges(api: TestingClient, signal: AbortSignal): AwaitChange {
+  return async (query) => (await api.call('GET /testing/changes', { query, signal })).version;
 }
 
 /** `name` is the part that all topics and groups of one test have in their names. */

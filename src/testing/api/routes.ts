@@ -21,7 +21,7 @@ import type { FaultForm } from '../verdict/faults/fault-form.ts';
 import type { ChaosFault } from '../verdict/faults/fault-text.ts';
 import type { AuditReport } from '../verdict/findings/report-types.ts';
 import type { Traffic, UsualWriter } from '../verdict/model/traffic.ts';
-import type { CauseQuery, WaitOptions } from '../wait.ts';
+import type { CauseQuery, ChangeQuery, WaitOptions } from '../wait.ts';
 
 /** A route that returns a JSON object. */
 type Json<Result, Query = never, Body = never> = {
@@ -110,6 +110,7 @@ export const ROUTES = {
   >,
   'GET /testing/groups/:group': { field: 'offsets', isExact: true } as Json<Group, GroupQuery>,
   'POST /testing/groups/:group/reset': {} as Action<WaitOptions, GroupReset>,
+  'GET /testing/changes': { field: 'version' } as Json<{ version: string }, ChangeQuery>,
   'GET /testing/positions': { field: 'members' } as Json<GroupPositions, { group: string }>,
   'POST /testing/positions': {} as Action<{ group: string }>,
   'GET /testing/connectors/:name': { field: 'tasks' } as Json<

@@ -204,6 +204,10 @@ export class TestProcess extends BrokerProcess implements ClockFollower, ClockTa
     if (this.isAlive) this.broker!.intervene({ kind: 'standStill', standstills });
   }
 
+  nextTick(): Promise<void> {
+    return this.conditions.wait(() => true, 0);
+  }
+
   get isAlive(): boolean {
     return this.broker !== null && !this.isStopping && this.endedBy === null;
   }

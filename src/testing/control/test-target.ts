@@ -10,7 +10,8 @@ import type { TestClock } from '../time/test-clock.ts';
 import { type ClockTarget, testTime } from '../time/time.ts';
 import type { TestTime } from '../time/time-types.ts';
 import type { RegistryAddress } from '../topics/registry-records.ts';
-import type { WaitOptions } from '../wait.ts';
+import type { AwaitChange, WaitOptions } from '../wait.ts';
+import { localChanges, type TickingProcess } from './changes.ts';
 
 export type ControlSettings = {
   /** The snapshot that the nodes start from. */
@@ -29,7 +30,7 @@ type Controls = {
   readonly cluster: ClusterControl | null;
   /** Throws with the reason once the broker or the cluster has stopped. */
   serving(): ClockTarget;
-  running(): readonly ReachableProcess[];
+  running(): readonly (ReachableProcess & TickingProcess)[];
   brokers(): readonly Pick<ClusterBroker, 'nodeId' | 'bootstrapServers' | 'isRunning'>[];
   snapshot(): Promise<Snapshot>;
   restore(snapshot: Snapshot): Promise<void>;
@@ -40,6 +41,7 @@ export type TestTarget = Controls & {
   /** The broker that the admin server's other routes describe. */
   readonly view: ReachableProcess;
   readonly time: TestTime;
+  readonly awaitChange: AwaitChange;
   readonly nodeClient: NodeContext['spec']['nodeClient'];
   /** Returns the built-in schema registry, or null if there is none. The services start after the brokers. */
   findRegistry(): RegistryAddress | null;
@@ -80,9 +82,10 @@ export function newTestTarget(
     },
     nodeClient: spec.nodeClient,
     time: testTime(controls.clock, controls.serving, controls.faults.timeoutMs),
+    awaitChange: localChanges(controls.running, controls.faults.positions),
     findRegistry: () => {
-      const { schemaRegistryUrl: url } = services.urls;
-      return url === undefined ? null : { url, ca: security.tls?.ca };
+      const { url, topic } = services.registry ?? {};
+      return url === undefined ? null : { url, topic, ca: security.tls?.ca };
     },
     findConnect: () => services.connect,
     snapshot: () => withoutConnect(() => keepProcessAlive(controls.snapshot())),

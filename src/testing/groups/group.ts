@@ -6,7 +6,14 @@ import { topicPartitionKey } from '../../client/partition-offsets.ts';
 import { checkOptions, type OptionTypes } from '../../start/option-validation.ts';
 import type { Deadline } from '../deadline.ts';
 import { tolerateOutages } from '../tolerate-outages.ts';
-import { checkCount, type PollResult, WAIT_OPTION_TYPES, waitFor } from '../wait.ts';
+import {
+  type AwaitChange,
+  checkCount,
+  type PollResult,
+  untilChanged,
+  WAIT_OPTION_TYPES,
+  waitFor,
+} from '../wait.ts';
 import { reasonsOf } from './explain-group.ts';
 import { findPositionGap, type GroupInspector } from './group-inspector.ts';
 import type { GroupMember, ReadyOptions, ResetOptions, TestGroup } from './group-types.ts';
@@ -38,7 +45,7 @@ const RESET_OPTION_TYPES: OptionTypes<ResetOptions> = {
 const IDLE_MS = { min: 2000, max: 10_000 } as const;
 
 export function testGroup(
-  client: Client,
+  { client, awaitChange }: { readonly client: Client; readonly awaitChange: AwaitChange },
   groupId: string,
   defaultTimeoutMs: number,
   insight: GroupInspector,
@@ -49,9 +56,12 @@ export function testGroup(
     look: (group: GroupView, deadline: Deadline) => Promise<PollResult<Thing>>,
   ): Promise<Thing> => {
     const lookAtGroup = tolerateOutages(client, async (deadline) => {
-      return look(await viewGroup(client, groupId), deadline);
+      return { lastsMs: Infinity, ...(await look(await viewGroup(client, groupId), deadline)) };
     });
-    return waitFor(wanted, timeoutMs, lookAtGroup, () => reasonsOf(insight, groupId, client));
+    return waitFor(wanted, timeoutMs, lookAtGroup, {
+      why: () => reasonsOf(insight, groupId, client),
+      pause: untilChanged(awaitChange, { group: groupId }),
+    });
   };
   return {
     ready: async (options = {}) => {
@@ -116,8 +126,13 @@ async function pollReady(
   if (positions === false || length === 0) return { found: group.members };
   const patienceMs = Math.min(Math.max(timeoutMs / 2, IDLE_MS.min), IDLE_MS.max);
   const known = await insight.positions(group.groupId);
-  const gap = findPositionGap(group, known, positions === true ? Infinity : patienceMs);
-  if (gap !== null) return { instead: `${await describe(client, group)}, but ${gap}` };
+  const idleMsMax = positions === true ? Infinity : patienceMs;
+  const gap = findPositionGap(group, known, idleMsMax);
+  if (gap !== null) {
+    const restsMs = known.members.map(({ idleMs }) => idleMsMax - idleMs).filter((it) => it > 0);
+    const instead = `${await describe(client, group)}, but ${gap}`;
+    return { instead, lastsMs: Math.min(...restsMs) };
+  }
   // The positions are newer than the description, so a rebalance in between would go unnoticed.
   const again = await viewGroup(client, group.groupId);
   if (!isDeepStrictEqual(again, group)) return { instead: await describe(client, again) };

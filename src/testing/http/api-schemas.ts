@@ -386,6 +386,7 @@ const GROUP_SCHEMAS: Properties = {
       ),
     },
   ),
+  StateVersion: objectOf({ version: TEXT }),
   GroupPositions: objectOf({
     members: arrayOf(
       objectOf({

@@ -25,12 +25,15 @@ import {
 import type { RegistryAddress } from '../topics/registry-records.ts';
 import { produce, read, seed, type TopicContext, TopicState } from '../topics/topic-helpers.ts';
 import type { TestTopic } from '../topics/topic-types.ts';
-import { SEED_TIMEOUT_MS, withCauses } from '../wait.ts';
+import { type AwaitChange, SEED_TIMEOUT_MS, withCauses } from '../wait.ts';
 import { acceptJsonBodies, bodyText } from './json-bodies.ts';
 import { timeoutOf, withHttpErrors } from './waits.ts';
 
 /** The functions in the broker's thread that the worker thread of the `/testing` routes can call. */
-export type DataHost = GroupInspector & { readonly status: () => Promise<HostStatus> };
+export type DataHost = GroupInspector & {
+  readonly status: () => Promise<HostStatus>;
+  readonly awaitChange: AwaitChange;
+};
 
 type HostStatus = {
   /** The broker's virtual time. */
@@ -67,7 +70,13 @@ export async function openDataApp(
       const run = (client: Client): ReturnType<typeof work> => {
         if (preferredServer !== null) client.preferBroker(preferredServer);
         const asUser = registry && { ...registry, login: login ?? undefined };
-        return work({ client, state, registry: asUser, wallMs: () => wallMs });
+        return work({
+          client,
+          state,
+          registry: asUser,
+          wallMs: () => wallMs,
+          awaitChange: host.awaitChange,
+        });
       };
       return anonymous === null ? asCaller(access, login, run) : run(anonymous);
     });
@@ -132,8 +141,8 @@ function addGroupRoutes(app: FastifyInstance, withContext: WithContext, host: Da
     noteReady,
     why: (group) => host.why(group),
   };
-  const groupOf = ({ client }: TopicContext, { params, query }: Request): TestGroup => {
-    return testGroup(client, params['group']!, timeoutOf(query), inspector);
+  const groupOf = (context: TopicContext, { params, query }: Request): TestGroup => {
+    return testGroup(context, params['group']!, timeoutOf(query), inspector);
   };
   app.get<Url>('/testing/groups/:group', (request) =>
     withContext(request, (context) => groupReply(groupOf(context, request), request)),

@@ -119,6 +119,12 @@ const FAULTS = {
     isBodyOptional: true,
     returns: ref('Causes'),
   },
+  'GET /testing/changes': {
+    id: 'awaitChange',
+    summary: "Get the version of a topic's or a group's state, once it differs from since",
+    query: { topic: TEXT, group: TEXT, since: TEXT, ...timeout(0) },
+    returns: ref('StateVersion'),
+  },
   'GET /testing/positions': {
     id: 'getPositions',
     summary: 'Get the partitions in which the members of a group have no position yet',

@@ -29,6 +29,7 @@ import { addFaultRoutes } from './fault-routes.ts';
 import { acceptJsonBodies } from './json-bodies.ts';
 import { openApi } from './open-api.ts';
 import { DATA_ROUTES, OPERATIONS } from './operations.ts';
+import { timeoutOf } from './waits.ts';
 
 const OPEN_API_PATH = '/testing/openapi.json';
 
@@ -67,6 +68,7 @@ function addRoutes(
   app.get(OPEN_API_PATH, () => openApi());
   addReportRoutes(app, target);
   addPositionRoutes(app, insight);
+  addChangeRoute(app, target);
   addFaultRoutes(app, faults);
   addAuditRoutes(app, target);
   addClusterRoutes(app, target);
@@ -77,6 +79,7 @@ function addRoutes(
   addConnectRoutes(app, target, access);
   const host: DataHost = {
     ...insight,
+    awaitChange: target.awaitChange,
     status: async () => ({
       wallMs: target.time.now().getTime(),
       registry: target.findRegistry(),
@@ -101,6 +104,17 @@ function addReportRoutes(app: FastifyInstance, { faults, running }: TestTarget):
   app.post<Url>('/testing/causes', ({ body }) => ({
     hints: faults.causes.waitLines((body ?? {}) as BodyOf<'POST /testing/causes'>),
   }));
+}
+
+function addChangeRoute(app: FastifyInstance, { awaitChange }: TestTarget): void {
+  app.get<Url>('/testing/changes', async ({ query }) => {
+    const [topic, group, since] = ['topic', 'group', 'since'].map((it) =>
+      stringParam(it, query[it]),
+    );
+    if ((topic === undefined) === (group === undefined))
+      throw new BadRequestError('either topic or group is required');
+    return { version: await awaitChange({ topic, group, since, timeoutMs: timeoutOf(query, 0) }) };
+  });
 }
 
 function addPositionRoutes(app: FastifyInstance, insight: GroupInspector): void {

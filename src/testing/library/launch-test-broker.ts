@@ -3,6 +3,7 @@
 import { Client } from '../../client/client.ts';
 import { withRealNextTick } from '../../platform/real-time.ts';
 import { findPlaintextListener } from '../../services/client-listener.ts';
+import { reuseThreadsOfTests } from '../../services/worker/thread-reuse.ts';
 import { type Launch, prepareLaunch } from '../../start/launch.ts';
 import type { Broker, StartBrokerOptions } from '../../start/library/broker-options.ts';
 import { openBroker, settingsOf } from '../../start/library/handles.ts';
@@ -29,6 +30,7 @@ export async function launchTestBroker(
   }: StartBrokerOptions & { readonly topics?: Topics; readonly from?: Snapshot | string },
   settings: Omit<ControlSettings, 'from'>,
 ): Promise<{ broker: Broker; target: TestTarget; context: TopicContext }> {
+  reuseThreadsOfTests();
   const from = typeof source === 'string' ? await readSnapshot(source) : source;
   let context: TopicContext | undefined;
   const seedTopics = async (): Promise<void> => {

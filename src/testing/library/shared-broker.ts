@@ -21,7 +21,7 @@ import {
   clientSettings,
   findCredentials,
 } from '../../start/security/client-settings.ts';
-import { fetchAudit, remoteGroupInspector } from '../api/remote-inspection.ts';
+import { fetchAudit, remoteChanges, remoteGroupInspector } from '../api/remote-inspection.ts';
 import { TestingClient } from '../api/testing-client.ts';
 import { CLIENT_ID } from '../client-id.ts';
 import type { ConnectAccess } from '../connect/connect-types.ts';
@@ -195,7 +195,8 @@ export async function openShared(
     connectUrl = null,
     tls = null,
   } = address;
-  const { context, api, connect } = clientsAt(address);
+  const end = new AbortController();
+  const { context, api, connect } = clientsAt(address, end.signal);
   const { client } = context;
   const close = async (): Promise<void> => {
     try {
@@ -203,6 +204,7 @@ export async function openShared(
       await deleteOwnTopics(client, ending);
     } finally {
       await client.close('the test has ended');
+      end.abort(new Error('the test has ended'));
     }
   };
   const named = Object.entries(topics).map(([base, topic]) => [name(base), topic]);
@@ -231,7 +233,10 @@ export async function openShared(
 }
 
 /** Returns how the helpers reach the broker and its services, as the first user if there are users. */
-function clientsAt(address: SharedAddress): {
+function clientsAt(
+  address: SharedAddress,
+  ended: AbortSignal,
+): {
   context: TopicContext;
   api: TestingClient;
   connect: Parameters<typeof testConnector>[0];
@@ -258,6 +263,7 @@ function clientsAt(address: SharedAddress): {
     state: new TopicState(),
     registry: schemaRegistryUrl === null ? null : { url: schemaRegistryUrl, login, ca: tls?.ca },
     wallMs,
+    awaitChange: remoteChanges(api, ended),
   };
   for (const [topic, settings] of Object.entries(address.schemas ?? {}))
     context.state.withSchema.set(topic, settings);

@@ -1,5 +1,6 @@
 /** `startTestCluster`: a cluster like that of `startCluster`, with helpers that control and inspect it. */
 
+import { reuseThreadsOfTests } from '../../services/worker/thread-reuse.ts';
 import type { StartClusterOptions } from '../../start/library/cluster-options.ts';
 import { openCluster } from '../../start/library/handles.ts';
 import { CLUSTER_OPTION_TYPES, clusterSpec } from '../../start/library/library-spec.ts';
@@ -40,6 +41,7 @@ export async function startTestCluster<Values extends TopicValues = TopicValues>
   const { timeoutMs = WAIT_TIMEOUT_MS } = options;
   const topics = topicsByName('startTestCluster', options.topics);
   checkTimeout(timeoutMs);
+  reuseThreadsOfTests();
   const from = options.from === undefined ? undefined : await findClusterSnapshot(options.from);
   let context: TopicContext | undefined;
   const seedTopics = async (): Promise<void> => {

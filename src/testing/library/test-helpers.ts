@@ -34,6 +34,7 @@ export function topicContext(
     client,
     state: new TopicState(),
     registry: registry && { ...registry, login: login ?? undefined },
+    awaitChange: target.awaitChange,
     wallMs: () => {
       target.serving();
       return target.clock.nowMs();

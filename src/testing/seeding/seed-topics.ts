@@ -18,13 +18,13 @@ import type { Launch } from '../../start/launch.ts';
 import { overridesFrom } from '../../start/node-properties.ts';
 import { CLIENT_ID } from '../client-id.ts';
 import { retainSeed } from '../topics/seed-retention.ts';
-import { prepareRecords, type TopicContext, TopicState } from '../topics/topic-helpers.ts';
+import { prepareRecords, type SeedContext, TopicState } from '../topics/topic-helpers.ts';
 import type { TestTopic } from '../topics/topic-types.ts';
 import { produceInto } from '../topics/topics.ts';
 import { SEED_TIMEOUT_MS, withinTimeout } from '../wait.ts';
 import type { TopicsFile } from './topics-file.ts';
 
-type Seeding = TopicContext & {
+type Seeding = SeedContext & {
   readonly warn: BrokerLogger['warn'];
   /** Whether other nodes may be applying the same file at this moment. */
   readonly isShared: boolean;

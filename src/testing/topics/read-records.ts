@@ -15,7 +15,7 @@ import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP } from '../../protocol/list-offset
 import type { Deadline } from '../deadline.ts';
 import { findTopic } from '../find-topic.ts';
 import { tolerateOutages } from '../tolerate-outages.ts';
-import { checkCount, type PollResult, waitFor } from '../wait.ts';
+import { type AwaitChange, checkCount, type PollResult, untilChanged, waitFor } from '../wait.ts';
 import type { ReadOptions, TestRecord } from './record-types.ts';
 import { decodeRecords, type ReadRecord } from './records.ts';
 
@@ -34,7 +34,7 @@ export type ReadResult = {
  * values exceed `bytesMax`.
  */
 export async function readRecords(
-  client: Client,
+  { client, awaitChange }: { readonly client: Client; readonly awaitChange: AwaitChange },
   topic: string,
   options: ReadOptions & { readonly timeoutMs: number },
   decode: (records: readonly FetchedRecord[]) => Promise<ReadRecord[]>,
@@ -49,7 +49,7 @@ export async function readRecords(
     const isEnough = reader.recordCount >= (count ?? 0);
     if (!reader.exists) {
       // Only the last poll of a wait lists all topics.
-      if (!isEnough && deadline.remainingMs > 0) return { instead: NO_TOPIC };
+      if (!isEnough && deadline.remainingMs > 0) return { instead: NO_TOPIC, lastsMs: Infinity };
       const names = (await client.fetchMetadata(null)).topics.map(({ name }) => name ?? '');
       if (names.includes(topic)) return { instead: 'the topic has just been created' };
       const meant = findLikelyTypo(topic, names);
@@ -71,10 +71,12 @@ export async function readRecords(
         existing +
         abortedText(reader.abortedByPartition) +
         deletionHint(topic, reader.startByPartition),
+      lastsMs: Infinity,
     };
   };
   const wanted = count === undefined ? 'the records' : countText(count, 'record');
-  return waitFor(`${wanted} in ${place}`, timeoutMs, tolerateOutages(client, look));
+  const pause = untilChanged(awaitChange, { topic });
+  return waitFor(`${wanted} in ${place}`, timeoutMs, tolerateOutages(client, look), { pause });
 }
 
 function missingTopicWarning(topic: string, names: readonly string[]): string {

@@ -7,6 +7,7 @@ import { JsonText, stringifyExactly } from '../../base/json/exact-json.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import { NATURAL, type NaturalView } from '../../schema/core/data/view.ts';
 import { InvalidRecordError } from '../../schema/core/parsed-schema.ts';
+import type { RegisteredSchema } from '../../schema/core/registered-schema.ts';
 import type { Framed, RecordPart } from '../../schema/core/schema-id.ts';
 import { topicSubject } from '../../schema/core/subject-strategy.ts';
 import { RegistryClient, type RegistryClientOptions } from '../../schema/registry-client.ts';
@@ -17,7 +18,10 @@ import type { NewRecord } from './record-types.ts';
 import { checkIsRecord, type DecodedPart } from './records.ts';
 import type { TestSchema } from './topic-types.ts';
 
-export type RegistryAddress = Pick<RegistryClientOptions, 'url' | 'login' | 'ca'>;
+export type RegistryAddress = Pick<RegistryClientOptions, 'url' | 'login' | 'ca'> & {
+  /** The topic that stores the schemas. Default: `_schemas`. */
+  readonly topic?: string | undefined;
+};
 
 /** How a topic's keys or values are written and read. */
 export type PartSettings = Pick<TestSchema, 'message' | 'view'>;
@@ -29,9 +33,10 @@ type Encoder = (data: unknown) => Buffer;
 /** The default view. It is the natural one, except that the value of a nullable Avro field is read with its branch. */
 const BRANCHES: NaturalView = { namesBranches: true, acceptsBinaryStrings: true };
 
-/** Serves one helper call. Schemas are not cached for longer, because restoring a snapshot can reassign their ids. */
+/** Caches every schema, so it must not outlast a change of the registry: a restore can even reassign ids. */
 export class RegistryRecords {
   private readonly serde: Serde;
+  private readonly latestBySubject: Map<string, RegisteredSchema | null> = new Map();
 
   constructor(address: RegistryAddress) {
     this.serde = new Serde(
@@ -108,10 +113,14 @@ export class RegistryRecords {
     { message, view }: PartSettings = {},
   ): Promise<Encoder | null> {
     const subject = topicSubject(topic, part);
-    const latest = await this.serde.byVersion(subject, 'latest').catch((error: unknown) => {
-      if (isSubjectMissing(error)) return null;
-      throw error;
-    });
+    let latest = this.latestBySubject.get(subject);
+    if (latest === undefined) {
+      latest = await this.serde.byVersion(subject, 'latest').catch((error: unknown) => {
+        if (isSubjectMissing(error)) return null;
+        throw error;
+      });
+      this.latestBySubject.set(subject, latest);
+    }
     if (latest === null) return null;
     const schema = latest.forMessage(message ?? null);
     return (data) => {

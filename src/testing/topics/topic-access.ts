@@ -46,7 +46,7 @@ export function topicAccess<Values extends TopicValues>(
     },
     group: (groupId) => {
       checkName('group', groupId);
-      return testGroup(context.client, groupId, defaultTimeoutMs, insight);
+      return testGroup(context, groupId, defaultTimeoutMs, insight);
     },
   };
 }

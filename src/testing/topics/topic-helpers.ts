@@ -3,11 +3,12 @@
 import { plural } from '../../base/text/plural.ts';
 import type { Client } from '../../client/client.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
+import { SCHEMAS_TOPIC_NAME } from '../../schema/core/registry/registry-record.ts';
 import { framedPart, type RecordPart } from '../../schema/core/schema-id.ts';
 import { checkOptions, type OptionTypes } from '../../start/option-validation.ts';
 import type { Deadline } from '../deadline.ts';
 import type { GroupInspector } from '../groups/group-inspector.ts';
-import { SEED_TIMEOUT_MS, withinTimeout } from '../wait.ts';
+import { type AwaitChange, SEED_TIMEOUT_MS, withinTimeout } from '../wait.ts';
 import { checkSchemaIds, type OwnRecords, PlainRecordError } from './plain-records.ts';
 import { type ReadResult, readRecords } from './read-records.ts';
 import type { NewRecord, ReadOptions } from './record-types.ts';
@@ -29,9 +30,11 @@ export class TopicState {
   /** The topics that were created with a schema. Their records are encoded and decoded by default. */
   readonly withSchema: Map<string, SchemaSettings> = new Map();
   readonly own: OwnRecords = new Map();
+  /** The schemas that earlier calls have loaded. `key` changes with the registry's content and with the caller. */
+  schemas: { readonly key: string; readonly loaded: RegistryRecords } | null = null;
 }
 
-export type TopicContext = {
+export type SeedContext = {
   readonly client: Client;
   readonly state: TopicState;
   /** The built-in schema registry, or null if it is not running. */
@@ -39,6 +42,8 @@ export type TopicContext = {
   /** Returns the broker's time. */
   readonly wallMs: () => number;
 };
+
+export type TopicContext = SeedContext & { readonly awaitChange: AwaitChange };
 
 const TOPIC_TYPES: OptionTypes<TestTopic> = {
   partitions: 'number',
@@ -63,7 +68,7 @@ const SCHEMA_TYPES: OptionTypes<TestSchema> = {
  * Callers can turn `isIdempotent` off, because obtaining the first producer id takes longer than producing the records.
  */
 export async function seed(
-  context: TopicContext,
+  context: SeedContext,
   topics: Readonly<Record<string, TestTopic>>,
   isIdempotent: boolean,
   timeoutMs: number = SEED_TIMEOUT_MS,
@@ -104,13 +109,13 @@ export function produce(
   const { client, state } = context;
   return withinTimeout('records to be acknowledged', timeoutMs, async (deadline) => {
     const settings = state.withSchema.get(topic);
-    const registry = (schema ?? settings !== undefined) ? await openRegistry(context) : null;
+    const registry = (schema ?? settings !== undefined) ? await currentSchemas(context) : null;
     const encoded = await registry?.encode(topic, records, settings ?? {}, schema === true);
     await produceRecords(client, topic, encoded ?? records, writeOptions(context, deadline));
   });
 }
 
-function writeOptions({ state, registry, wallMs }: TopicContext, deadline: Deadline): WriteOptions {
+function writeOptions({ state, registry, wallMs }: SeedContext, deadline: Deadline): WriteOptions {
   const own = registry === null ? undefined : state.own;
   return { turns: state.turns, wallMs: wallMs(), deadline, own };
 }
@@ -132,7 +137,7 @@ export async function read(
   const { view, rawValues = options.decode !== undefined } = options;
   const settings = context.state.withSchema.get(topic);
   const usesSchema = options.schema ?? (settings ?? view) !== undefined;
-  const registry = usesSchema ? await openRegistry(context) : null;
+  const registry = usesSchema ? await currentSchemas(context) : null;
   const decode = async (records: readonly FetchedRecord[]): Promise<ReadRecord[]> => {
     if (usesSchema && !rawValues)
       checkSchemaIds(records, context.state.own.get(topic), (it) => partsWithSchema(it, settings));
@@ -150,7 +155,7 @@ export async function read(
     return decoded;
   };
   try {
-    return await readRecords(context.client, topic, options, decode, bytesMax);
+    return await readRecords(context, topic, options, decode, bytesMax);
   } catch (error) {
     if (!(error instanceof PlainRecordError)) throw error;
     const { record, part } = error;
@@ -170,7 +175,7 @@ function partsWithSchema(
 
 /** Registers a topic's schemas, and returns its initial records, encoded and validated. */
 export async function prepareRecords(
-  context: TopicContext,
+  context: SeedContext,
   name: string,
   topic: TestTopic,
 ): Promise<readonly NewRecord[]> {
@@ -180,7 +185,10 @@ export async function prepareRecords(
     const registry = await openRegistry(context);
     if (topic.keySchema !== undefined) await registry.register(name, 'key', topic.keySchema);
     if (topic.valueSchema !== undefined) await registry.register(name, 'value', topic.valueSchema);
-    records = await registry.encode(name, records, settings, true);
+    // Only encoding finds a `message` that the schema lacks.
+    const isProtobuf = [topic.keySchema, topic.valueSchema].some((it) => it?.type === 'PROTOBUF');
+    if (records.length > 0 || isProtobuf)
+      records = await registry.encode(name, records, settings, true);
   }
   for (const record of records) checkRecord(record);
   return records;
@@ -192,7 +200,21 @@ function schemaSettingsOf({ keySchema, valueSchema }: TestTopic): SchemaSettings
   return { key: keySchema, value: valueSchema };
 }
 
-async function openRegistry({ registry }: TopicContext): Promise<RegistryRecords> {
+/** Keeps the loaded schemas until the registry's topic changes, which a restore does too. */
+async function currentSchemas(context: TopicContext): Promise<RegistryRecords> {
+  const { state, registry, awaitChange } = context;
+  const version = await awaitChange({ topic: registry?.topic ?? SCHEMAS_TOPIC_NAME }).catch(
+    () => null,
+  );
+  if (version === null) return openRegistry(context);
+  const key = JSON.stringify([registry, version]);
+  if (state.schemas?.key === key) return state.schemas.loaded;
+  const loaded = await openRegistry(context);
+  state.schemas = { key, loaded };
+  return loaded;
+}
+
+async function openRegistry({ registry }: SeedContext): Promise<RegistryRecords> {
   if (registry === null) {
     throw new TypeError(
       'schemas require the built-in schema registry: start the broker with schemaRegistry: true, ' +

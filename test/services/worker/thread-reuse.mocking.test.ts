@@ -52,3 +52,13 @@ it('ends the thread that has been idle longest to keep another, and never reuses
   await serve(9, 1, 2);
   expect({ started, ended }).toEqual({ started: [...UP_TO_THE_LIMIT, 9, 2], ended: [2, 3] });
 });
+
+it('ends a thread that has been idle for too long, but none that is in use again', async () => {
+  reuseServiceThreads(host, 20);
+  await serve(1);
+  const options = { entry: '', name: 'rest', settings: null, heapMegabytes: 1 } as const;
+  const runner = acquireServiceThread(options, { onMessage: () => {}, onFailure: () => {} });
+  await serve(2);
+  await expect.poll(() => ended).toEqual([2]);
+  await runner.terminate();
+});
