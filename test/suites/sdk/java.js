@@ -115,10 +115,8 @@ export const javaCases = {
     const cwd = workspace.copy('src/sdk/java');
     for (const folder of [...FOLDERS, QUARKUS, NEWER_JUNIT, 'test/suites/sdk/spring'])
       cpSync(join(root, folder, 'src'), join(cwd, 'src'), { recursive: true });
-    cpSync(
-      join(root, 'test/tools/bench/hosts/Brokers.java'),
-      join(cwd, 'src/test/java/Brokers.java'),
-    );
+    for (const file of ['Brokers.java', 'Records.java'])
+      cpSync(join(root, 'test/tools/bench/hosts', file), join(cwd, 'src/test/java', file));
     cpSync(
       join(root, 'test/suites/connect/servers/ActiveMq.java'),
       join(cwd, 'src/test/java/ActiveMq.java'),

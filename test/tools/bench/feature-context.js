@@ -14,6 +14,10 @@ export function order(id) {
   return { id, city, total: (id % 100) + 0.5, count: id % 7, paid: id % 2 === 0, note };
 }
 
+export function orders(count) {
+  return Array.from({ length: count }, (_, id) => ({ key: `${id}`, value: order(id) }));
+}
+
 export const ORDER_AVRO = {
   type: 'record',
   name: 'Order',

@@ -99,8 +99,14 @@ export function treeMegabytes(pid) {
   }
 }
 
-export function childrenOf(pid) {
-  const text = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8');
+/** Like `exactCpuSeconds`, for a process and its running descendants. Any thread may have started a child. */
+export function treeCpuSeconds(pid) {
+  const children = readdirSync(`/proc/${pid}/task`).flatMap((task) => childrenOf(pid, task));
+  return children.reduce((sum, child) => sum + treeCpuSeconds(child), exactCpuSeconds(pid));
+}
+
+export function childrenOf(pid, task = pid) {
+  const text = readFileSync(`/proc/${pid}/task/${task}/children`, 'utf8');
   return text.trim().split(' ').filter(Boolean).map(Number);
 }
 

@@ -243,6 +243,13 @@ const REASONS = [
     row: /^MongoDB: throughput$/,
     reason: 'The difference is within the spread of the rounds.',
   },
+  {
+    bench: 'features',
+    row: /startTestBroker with a schema/,
+    reason:
+      'There is no hot spot. The thread is reused, but each broker gets a new registry, which is an ordinary Kafka client: it creates ' +
+      '`_schemas`, and wins an election, for which the broker creates the 50 partitions of `__consumer_offsets`. A test with a consumer needs those anyway.',
+  },
 ];
 
 /** Returns the explanation of a row, with links relative to `folder`, or undefined if there is none. */

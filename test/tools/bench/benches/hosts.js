@@ -1,52 +1,26 @@
 // Measures broker hosts: a further broker beside a new process in each language, tests that run in parallel, and a
 // hosted broker in each test file beside kfake. --full adds a host's memory over 5,000 brokers.
-import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { run as runCommand, temporaryDirectory } from '../../../support/run.js';
+import { run as runCommand } from '../../../support/run.js';
 import { root } from '../commits.js';
+import { buildDriver, DRIVER_ENV } from '../language-drivers.js';
 import { driverPath } from '../load.js';
 import { treeMegabytes } from '../machine.js';
 import { median } from '../median.js';
 import { startServer } from '../server.js';
 import { FILES, FILES_PER_ROUND, runFiles } from './suite.js';
 
-const DRIVERS = join(import.meta.dirname, '..', 'hosts');
 const PROGRAM = join(root, 'bin', 'odradek.js');
 const HOSTED = pathToFileURL(join(root, 'dist', 'bundle', 'hosted.js')).href;
-const ENV = {
-  ODRADEK_EXECUTABLE: PROGRAM,
-  PYTHONPATH: join(root, 'src/sdk/python'),
-  PYTHONDONTWRITEBYTECODE: '1',
-  // Node parses these certificates at startup. The other benchmarks also run without them.
-  NODE_EXTRA_CA_CERTS: undefined,
-};
 const OWN_COUNT = 3;
 const HOSTED_COUNT = 100;
-
-/** Builds the drivers with the packages' sources. Resolves to the command of each language. */
-async function buildDrivers() {
-  const out = temporaryDirectory('hosts');
-  await runCommand('go', ['build', '-o', join(out, 'go')], { cwd: DRIVERS });
-  const cwd = join(root, 'src/sdk/java');
-  const jars = join(out, 'jars');
-  const listJars = ['-B', '-q', 'dependency:build-classpath', `-Dmdep.outputFile=${jars}`];
-  await runCommand('mvn', listJars, { cwd });
-  const classPath = ['-cp', `${out}${delimiter}${readFileSync(jars, 'utf8')}`];
-  const sources = ['-sourcepath', 'src/main/java', join(DRIVERS, 'Brokers.java')];
-  await runCommand('javac', ['-proc:none', ...classPath, '-d', out, ...sources], { cwd });
-  return {
-    Python: ['python3', join(DRIVERS, 'brokers.py')],
-    Java: ['java', ...classPath, 'Brokers'],
-    Go: [join(out, 'go')],
-  };
-}
 
 /** Resolves to the median ms of a broker in a new process, of the first hosted one, and of the further ones. */
 async function runDriver([command, ...args], ownCount, hostedCount) {
   const kinds = [...Array(ownCount).fill('own'), ...Array(hostedCount).fill('hosted')];
-  const output = await runCommand(command, [...args, ...kinds], { env: ENV });
+  const output = await runCommand(command, [...args, ...kinds], { env: DRIVER_ENV });
   const samples = JSON.parse(/^\[.*\]$/m.exec(output)[0]);
   const [first, ...further] = samples.splice(ownCount);
   return { own: median(samples), first, further: median(further) };
@@ -110,7 +84,9 @@ async function measureMemory(report) {
 export async function run(bench) {
   const report = bench.report('hosts', 'brokers in a warm host', ['odradek', 'kfake']);
   bench.progress('building the drivers');
-  const drivers = await buildDrivers();
+  const drivers = {};
+  for (const language of ['Python', 'Java', 'Go'])
+    drivers[language] = await buildDriver(language, 'Brokers');
   // A host that runs for a second saves the code cache, which new processes use too.
   await runDriver(drivers.Go, 1, 3 * HOSTED_COUNT);
   const count = bench.isQuick ? 4 : bench.isFull ? FILES : FILES_PER_ROUND;
