@@ -9,6 +9,7 @@ import { HAS, LACKS, NO_PEER, PENDING } from '../core/replica/peer-answer.ts';
 import { actionFor, type Role } from '../core/replica/repair-table.ts';
 import type { Cause } from '../core/why/explanation.ts';
 import { formatCount } from '../core/why/formatting.ts';
+import type { AffectedRecords } from '../core/why/node-facts.ts';
 import type { Log } from '../log/log.ts';
 import { readTopicIds } from '../log/recovery/topic-id-checkpoint.ts';
 import type { NodeView } from '../node/node-view.ts';
@@ -19,6 +20,8 @@ import type { Partition } from './partition.ts';
 const REPORT_MS = 24 * 3600 * 1000;
 /** There can be a report for every partition, so they are not checked in every tick. */
 const CHECK_INTERVAL_MS = 1000;
+
+export type LossDetails = Omit<AffectedRecords, 'partition'>;
 
 type Report = {
   readonly cause: Cause;
@@ -54,10 +57,17 @@ export class LossReports {
   }
 
   /** `kind` distinguishes the reports of one partition that have the same cause. */
-  raise(partition: Partition, kind: string, cause: Cause, sentence: string): void {
+  raise(
+    partition: Partition,
+    kind: string,
+    cause: Cause,
+    sentence: string,
+    details: LossDetails = {},
+  ): void {
     const { topic, partitionIndex } = partition;
-    const subject = `${kind} in ${topic}-${partitionIndex}`;
-    this.node.findings.raise(subject, { cause, sentence, topic }, 'error');
+    const records = { partition: `${topic}-${partitionIndex}`, ...details };
+    const subject = `${kind} in ${records.partition}`;
+    this.node.findings.raise(subject, { cause, sentence, topic, records }, 'error');
     this.reports.set(`${cause} ${subject}`, {
       cause,
       subject,
@@ -66,11 +76,11 @@ export class LossReports {
     });
   }
 
-  reportShortLog(partition: Partition, sentence: string): void {
+  reportShortLog(partition: Partition, sentence: string, details?: LossDetails): void {
     this.shortLeaders.delete(partition);
     this.hasReportedShortLog = true;
     this.resolve(partition);
-    this.raise(partition, 'short log', 'recordsMissing', sentence);
+    this.raise(partition, 'short log', 'recordsMissing', sentence, details);
   }
 
   /** Takes a loss that startup has found. It may concern a deleted topic of the same name. */
@@ -219,7 +229,10 @@ export class LossReports {
         `that the leader does not have${mayBeCompacted ? ', perhaps because it has compacted them' : ''}. ` +
         'They may have been acknowledged: read the *.unconfirmed.log files of the ' +
         `partition in ${log.logDirectory.path} with odradek dump-log.`;
-      this.raise(partition, 'gap', 'recordsSetAside', sentence);
+      this.raise(partition, 'gap', 'recordsSetAside', sentence, {
+        lastOffset: offset,
+        mayBeCompacted,
+      });
     }
   }
 
@@ -282,7 +295,7 @@ export class LossReports {
       `Broker ${this.node.nodeId} has a second${isLonger ? ', longer' : ''} log of ${topic}-${partitionIndex} ` +
       `in ${stray.directory}, which is not in the assigned log directory${reuse}: ` +
       'see "Stray directories" in docs/operating/backup.md.';
-    this.raise(partition, 'second log', 'recordsSetAside', sentence);
+    this.raise(partition, 'second log', 'recordsSetAside', sentence, { path: stray.directory });
   }
 
   /** Reports logs that have become stray on a broker that started without metadata, so that no deletion may explain them. */
@@ -295,7 +308,8 @@ export class LossReports {
       `that the cluster does not assign to it, such as ${first.directory}. Unless they were deleted or reassigned, the ` +
       'cluster has lost its metadata: see "Stray directories" in docs/operating/backup.md.';
     const [subject, cause] = ['stray logs', 'recordsSetAside'] as const;
-    findings.raise(subject, { cause, sentence }, 'error');
+    const records = { partition: `${first.topic}-${first.partition}`, path: first.directory };
+    findings.raise(subject, { cause, sentence, records }, 'error');
     this.reports.set(`${cause} ${subject}`, {
       cause,
       subject,

@@ -177,7 +177,8 @@ export class SetAsideRecords {
     const sentence =
       `Broker ${nodeId} truncated committed records of ${topic}-${origin.partition} ` +
       `that its leader does not have. ${remedy}`;
-    findings.raise(pattern, { cause: 'recordsSetAside', sentence, topic }, 'error');
+    const records = { partition: `${topic}-${origin.partition}`, path: pattern };
+    findings.raise(pattern, { cause: 'recordsSetAside', sentence, topic, records }, 'error');
   }
 }
 

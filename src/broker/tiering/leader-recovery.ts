@@ -12,6 +12,7 @@ import type { PartitionImage } from '../core/metadata/image.ts';
 import type { RemoteSegment } from '../core/tiering/segment-event.ts';
 import type { Log } from '../log/log.ts';
 import { formatProducerSnapshot } from '../log/producers/producer-snapshot.ts';
+import type { LossDetails } from '../replication/loss-reports.ts';
 import type { Partition } from '../replication/partition.ts';
 import type { MetadataReader } from './metadata-reader.ts';
 import { PENDING, Unavailable } from './object-cache.ts';
@@ -197,6 +198,7 @@ export class LeaderRecovery {
           ? ` ${open.length} transaction(s) lost their markers, and were aborted although possibly committed: ` +
             `${ranges.join(', ')}.`
           : ''),
+      { abortedProducerIds: open.map(({ producerId }) => producerId) },
     );
   }
 
@@ -208,12 +210,13 @@ export class LeaderRecovery {
     wait.isReported = true;
     const { findings, nodeId } = this.host.node;
     const sentence = `Node ${nodeId} may have lost the local log of ${remote.name}, and does not serve it until ${condition}.`;
-    const finding = { cause: 'recordsMissing', sentence, topic: remote.owner.name } as const;
-    findings.raise(`${remote.name} waits`, finding, 'error');
+    const finding = { sentence, topic: remote.owner.name, records: { partition: remote.name } };
+    findings.raise(`${remote.name} waits`, { cause: 'recordsMissing', ...finding }, 'error');
   }
 
-  private reportLoss(remote: RemoteLog, text: string): void {
-    this.host.losses.reportShortLog(remote.partition!, `Node ${this.host.node.nodeId} ${text}`);
+  private reportLoss(remote: RemoteLog, text: string, details?: LossDetails): void {
+    const { losses, node } = this.host;
+    losses.reportShortLog(remote.partition!, `Node ${node.nodeId} ${text}`, details);
   }
 
   private endWait(remote: RemoteLog, partition: Partition): void {

@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { RecordBatchBuilder } from '../../../src/protocol/records/record-batch-builder.ts';
 import { Disks } from './judge/disks.ts';
+import type { Finding } from './judge/findings.ts';
 import { Judge, type JudgedTopic } from './judge/judge.ts';
 import type { Transaction } from './judge/transactions.ts';
 
@@ -43,6 +44,10 @@ function disks(...logs: string[]): Disks {
     return [i + 1, new Map(Object.entries(entries))] as const;
   });
   return new Disks(new Map(files), new Map());
+}
+
+function findingOf(cause: string, details: object = {}): Finding {
+  return { cause, sentence: '', topic: 't', records: { partition: 't-0', ...details } };
 }
 
 const noDisks = (): Disks => disks();
@@ -166,8 +171,7 @@ describe('the judge', () => {
 
   it('convicts an alarm without a loss, also if an earlier loss has been dealt with', () => {
     const { judge } = judgeOf('abc');
-    const raise = (cause: string) => () =>
-      judge.findings.onRaised(1, { cause, sentence: `${cause} in t-0`, topic: 't' }, noDisks);
+    const raise = (cause: string) => () => judge.findings.onRaised(1, findingOf(cause), noDisks);
     judge.onFault(disks('abc', 'abc'), disks('a', 'abc'));
     for (const cause of ['recordsMissing', 'recordsSetAside'])
       expect(raise(cause)).toThrow('has lost nothing');
@@ -197,7 +201,7 @@ describe('the judge', () => {
 
   it('accepts a late report of damage in an internal topic only if a replica has deleted those records', () => {
     const { findings } = new Judge({ nowMs: () => 0, note: () => {} }, [], 2);
-    const finding = { cause: 'recordsDamaged', sentence: 't-0, offsets 1 to 1', topic: 't' };
+    const finding = findingOf('recordsDamaged', { lastOffset: 1 });
     const raise = (nodeId: number, other: string) => () =>
       findings.onRaised(nodeId, finding, () => disks('a_c', other));
     findings.onDamaged(1, 't-0');
@@ -210,31 +214,27 @@ describe('the judge', () => {
 
   it('accepts the report of records after a gap only if they were not replicated', () => {
     const { findings } = judgeOf('ab').judge;
-    const raise = (offset: number) => () => {
-      const sentence = `records of t-0 after an offset gap, up to offset ${offset}`;
-      findings.onRaised(1, { cause: 'recordsSetAside', sentence, topic: 't' }, noDisks);
-    };
+    const raise = (lastOffset: number) => () =>
+      findings.onRaised(1, findingOf('recordsSetAside', { lastOffset }), noDisks);
     findings.beforeFault(disks('abc', 'ab'));
     expect(raise(1)).toThrow('has lost nothing');
     expect(raise(2)).not.toThrow();
   });
 
   it('allows the report of a record after a gap only if compaction has kept it from returning', () => {
-    const { findings } = judgeOf('abc').judge;
-    const raise = (offset: number, log: string) => () => {
-      const sentence = `records of t-0 after an offset gap, up to offset ${offset}, that it has compacted: ${log}`;
-      const finding = { cause: 'recordsSetAside', sentence, topic: 't' };
-      findings.onRaised(1, finding, () => disks(log, 'a_c'));
+    const raise = (log: string, mayBeCompacted: boolean) => () => {
+      const finding = findingOf('recordsSetAside', { lastOffset: 1, mayBeCompacted });
+      judgeOf('abc').judge.findings.onRaised(1, finding, () => disks(log, 'a_c'));
     };
-    expect(raise(1, 'abc')).toThrow('has lost nothing');
-    expect(raise(1, 'a')).toThrow('has lost nothing');
-    expect(raise(1, 'a_c')).not.toThrow();
+    expect(raise('abc', true)).toThrow('has lost nothing');
+    expect(raise('a', true)).toThrow('has lost nothing');
+    expect(raise('a_c', false)).toThrow('has lost nothing');
+    expect(raise('a_c', true)).not.toThrow();
   });
 
   it('allows the report of a wiped node only once its peers are wiped too, even if their records had expired', () => {
     const { findings } = judgeOf('').judge;
-    const raise = () =>
-      findings.onRaised(1, { cause: 'recordsMissing', sentence: 't-0', topic: 't' }, noDisks);
+    const raise = () => findings.onRaised(1, findingOf('recordsMissing'), noDisks);
     findings.onFault(disks('a', 'a'), disks('', 'a'), 1);
     expect(raise).toThrow('has lost nothing');
     findings.onFault(disks('a', 'a'), disks('a', ''), 2);
@@ -251,7 +251,7 @@ describe('the judge', () => {
     const recover = () => judge.findings.onWhole(() => disks('a', 'a'));
     judge.onFault(disks('abc', 'abc'), disks('a', witness));
     expect(recover).toThrow('no finding reports the loss of b at 1');
-    judge.findings.onRaised(2, { cause: 'recordsMissing', sentence: 't-0', topic: 't' }, noDisks);
+    judge.findings.onRaised(2, findingOf('recordsMissing'), noDisks);
     expect(recover).not.toThrow();
   });
 
@@ -292,9 +292,7 @@ describe('the judge', () => {
       judge: { transactions },
     } = judgeOf('');
     const report = () =>
-      transactions.onLogged(
-        'Broker 1 has aborted the transaction of producer 2 at offsets 0 to 1 of t-0, which',
-      );
+      transactions.onRaised(findingOf('transactionInDoubt', { abortedProducerIds: [2] }));
     const [silent, elsewhere, reported, aborted] = (
       ['committed', 'committed', 'committed', 'aborted'] as const
     ).map((state) => Object.assign(transactions.begin(state, 2), { state }));

@@ -9,6 +9,7 @@ import { filesOf, hasPendingChanges, readTree, settledTree } from './files.ts';
 import { EVERYTHING, History, LOGGED } from './history.ts';
 import { readBatches } from './judge/batches.ts';
 import { Disks, type Files } from './judge/disks.ts';
+import type { Finding } from './judge/findings.ts';
 import { Judge } from './judge/judge.ts';
 import { Leaderships } from './leaderships.ts';
 import { Machines } from './machines.ts';
@@ -58,6 +59,7 @@ export class Stage extends Choices {
   private readonly leaderships: Leaderships = new Leaderships();
   /** The last log line of each kind. The kind of a line is its beginning, without digits. */
   private readonly lastLogged: Map<string, { nodeId: number; atMs: number }> = new Map();
+  private readonly judged: WeakSet<Finding> = new WeakSet();
   /** The compacted topic at the last audit, unless a fault has changed a disk since. */
   private audited: Disks | null = null;
   /** The nodes that have truncated the compacted topic since the last audit. */
@@ -234,14 +236,19 @@ export class Stage extends Choices {
         nodeId,
         atMs: this.nowMs,
       });
-      this.judge.transactions.onLogged(message);
+      const { ending, producerId, partition } = fields as Readonly<Record<string, unknown>>;
+      if (ending === 'abortInDoubt')
+        this.judge.transactions.onAborting(Number(producerId), String(partition));
       // A follower fetches the truncated offsets again from a log that may be compacted further than its own.
-      if (message.startsWith('Truncating') && details.includes(' partition=compacted-0'))
+      if (message.startsWith('Truncating') && partition === 'compacted-0')
         this.truncatedIds.add(nodeId);
-      for (const finding of sim.broker.findings.values())
-        if (finding.sentence === message)
-          this.judge.findings.onRaised(nodeId, finding, () => this.readDisks());
       for (const situation of situationsIn(message)) this.logged.add(situation);
+    }
+    for (const finding of sim.broker.findings.values()) {
+      if (this.judged.has(finding)) continue;
+      this.judged.add(finding);
+      this.judge.transactions.onRaised(finding);
+      this.judge.findings.onRaised(nodeId, finding, () => this.readDisks());
     }
     if (sim.broker.image.metadataOffset > this.metadataOffset) this.onCommitted(sim.broker.image);
     if (!node.isUp) return;

@@ -15,6 +15,7 @@ type Report = {
   readonly markerOffset: number;
   readonly leaderEpoch: number;
   readonly sentence: string;
+  readonly abortedProducerIds?: readonly number[];
   /** A proved outcome is only logged. Any other one is a finding. */
   readonly isProved?: true;
 };
@@ -83,12 +84,13 @@ export class LostMarkers {
       return;
     }
     // A crash can prevent the finding, so this line does not wait.
-    this.node.logger.warn(warning);
+    this.node.logger.warn(warning, { partition: `${topic}-${partitionIndex}`, producerId, ending });
     const sentence =
       `Broker ${this.node.nodeId} has ${isCommit ? 'committed' : 'aborted'} the transaction of producer ${producerId} at ` +
       `offsets ${firstOffset} to ${lastDataOffset} of ${topic}-${partitionIndex}, which had lost its marker or its ` +
       `coordinator's state. ${CONSEQUENCES[ending]}: see "Lost transaction markers" in docs/internals/recovery.md.`;
-    this.reports.push({ partition, markerOffset, leaderEpoch, sentence });
+    const abortedProducerIds = isCommit ? [] : [producerId];
+    this.reports.push({ partition, markerOffset, leaderEpoch, sentence, abortedProducerIds });
   }
 
   /** Reports the open transaction that this marker is about to end. */
@@ -101,7 +103,8 @@ export class LostMarkers {
       `offsets ${currentTxnFirstOffset} to ${lastDataOffset} of ${topic}-${partitionIndex}, but the marker may belong to an ` +
       'earlier transaction. Its coordinator has lost records, or a clock was wrong. Compare this outcome with the ' +
       `application's: see "Lost transaction markers" in docs/internals/recovery.md.`;
-    this.reports.push({ partition, markerOffset, leaderEpoch, sentence });
+    const abortedProducerIds = isCommit ? [] : [producerId];
+    this.reports.push({ partition, markerOffset, leaderEpoch, sentence, abortedProducerIds });
   }
 
   /** Reports an open transaction that continues, although it may have ended before this broker crashed. */
@@ -123,13 +126,16 @@ export class LostMarkers {
   advance(): void {
     if (this.reports.length === 0) return;
     this.reports = this.reports.filter((report) => {
-      const { partition, markerOffset, leaderEpoch, sentence } = report;
+      const { partition, markerOffset, leaderEpoch, sentence, abortedProducerIds = [] } = report;
       const { log } = partition;
       if (log === null) return false;
       if (log.highWatermark <= markerOffset) return true;
       if (log.epochForOffset(markerOffset) !== leaderEpoch) return false;
       if (report.isProved) this.node.logger.warn(sentence);
-      else this.losses.raise(partition, `marker ${markerOffset}`, 'transactionInDoubt', sentence);
+      else
+        this.losses.raise(partition, `marker ${markerOffset}`, 'transactionInDoubt', sentence, {
+          abortedProducerIds,
+        });
       return false;
     });
   }

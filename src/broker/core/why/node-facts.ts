@@ -18,6 +18,20 @@ export type GroupFacts = GroupStatus & {
   readonly hasHiddenTopics?: true;
 };
 
+/** The records that a finding names, as data for the node's own checks. Other nodes and clients do not get it. */
+export type AffectedRecords = {
+  /** The partition's name, such as `orders-0`. */
+  readonly partition: string;
+  /** The last offset that is damaged, that removed first segments had, or that has not returned from the leader. */
+  readonly lastOffset?: number;
+  /** Whether compaction can explain why that offset has not returned. */
+  readonly mayBeCompacted?: boolean;
+  /** The files or the directory in which the records are set aside. */
+  readonly path?: string;
+  /** The producers whose transactions the broker has aborted, although they were possibly committed. */
+  readonly abortedProducerIds?: readonly number[];
+};
+
 /** A durability problem that a node has detected. The sentence names the node, the problem and the remedy. */
 export type NodeFinding = {
   readonly cause: Cause;
@@ -28,6 +42,7 @@ export type NodeFinding = {
   readonly groupId?: string;
   /** The node that has the problem. In a page, only the quorum leader's findings about other voters have it. */
   readonly nodeId?: number;
+  readonly records?: AffectedRecords;
 };
 
 /** A finding of a test broker's audit. All brokers of a test cluster report the same ones. */

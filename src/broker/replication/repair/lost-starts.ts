@@ -116,7 +116,9 @@ export class LostStarts {
       `Broker ${this.node.nodeId} has lost offsets ${from} to ${end - 1} of ${log.topic}-${log.partition}: their segment ` +
       `files in ${log.directory} were removed or emptied, and no other replica has the records. The log now starts at ` +
       `offset ${end}. To free space, lower retention.ms or retention.bytes instead.`;
-    this.losses.raise(partition, `lost start at ${from}`, 'recordsMissing', sentence);
+    this.losses.raise(partition, `lost start at ${from}`, 'recordsMissing', sentence, {
+      lastOffset: end - 1,
+    });
   }
 
   private proceed(tag: LostStartTag): void {

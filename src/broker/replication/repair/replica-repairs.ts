@@ -404,9 +404,12 @@ export class ReplicaRepairs {
     const sentence =
       `Broker ${this.node.nodeId} has damaged records of ${topic}-${partitionIndex} ` +
       `in ${places.join('; ')}. ${remedy}`;
+    const { startOffset, endOffset } = damage.at(-1)!.range;
+    const lastOffset = endOffset === Infinity ? startOffset : endOffset - 1;
+    const records = { partition: `${topic}-${partitionIndex}`, lastOffset };
     this.node.findings.raise(
       subjectOf(partition),
-      { cause: 'recordsDamaged', sentence, topic },
+      { cause: 'recordsDamaged', sentence, topic, records },
       'error',
     );
   }

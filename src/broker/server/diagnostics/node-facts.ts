@@ -114,7 +114,7 @@ function findingsOn(page: Page, { findings }: RequestPorts, visibility: Visibili
     return topic === undefined || visibility.topic(topic);
   };
   const keys = page.names(Section.FINDINGS, () => findings.keys(), isVisible);
-  return Array.from(keys, (key) => findings.get(key));
+  return Array.from(keys, (key) => findings.get(key)).map(({ records: _, ...shown }) => shown);
 }
 
 class Page {

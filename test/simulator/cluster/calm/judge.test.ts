@@ -1,7 +1,7 @@
 /** The calm mode's judges must convict a defence that fires without a reason, and acquit one that has a reason. */
 import { describe, expect, it } from 'vitest';
 import { RecordBatchBuilder } from '../../../../src/protocol/records/record-batch-builder.ts';
-import { checkLogLine } from '../judge/alarms.ts';
+import { checkFinding, checkLogLine } from '../judge/alarms.ts';
 import { Disks, type Stored } from '../judge/disks.ts';
 import { Judge } from '../judge/judge.ts';
 import { Deletions } from '../judge/needless-copies.ts';
@@ -209,6 +209,15 @@ describe('the judge of alarms', () => {
     ['warn', 'a warning that is new'],
   ])('convicts the %s line "%s"', (level, text) => {
     expect(() => checkLogLine(1, level, text)).toThrow('false alarm');
+  });
+
+  it('acquits only the finding that another voter is away, whatever its sentence', () => {
+    const check = (cause: string, other: object) => () =>
+      checkFinding(1, 'warn', { cause, sentence: 'heartbeat to the controller failed', ...other });
+    expect(check('voterMissing', { nodeId: 2 })).not.toThrow();
+    expect(check('voterMissing', {})).toThrow('false alarm');
+    expect(check('notVoter', { nodeId: 2 })).toThrow('false alarm');
+    expect(check('recordsMissing', {})).toThrow('false alarm');
   });
 
   it('acquits a warning that another node is away', () => {

@@ -3,7 +3,7 @@ import type { MetadataImageView } from '../../../../src/broker/core/metadata/ima
 import type { SimNode } from '../../sim-cluster.ts';
 import { SESSION_TIMEOUT_MS } from '../clients/group-members.ts';
 import { hasPendingChanges, settledDisk } from '../files.ts';
-import { checkLogLine } from '../judge/alarms.ts';
+import { checkFinding, checkLogLine } from '../judge/alarms.ts';
 import { readBatches } from '../judge/batches.ts';
 import type { Stored } from '../judge/disks.ts';
 import { Deletions } from '../judge/needless-copies.ts';
@@ -96,7 +96,9 @@ export class CalmStage extends Stage {
     this.lives[nodeId] = life;
     for (const { level, message, fields } of lines) {
       const details = Object.entries(fields).map(([name, value]) => ` ${name}=${value}`);
-      checkLogLine(nodeId, level, message + details.join(''), this.machines.hasSlowDisks);
+      const finding = [...sim.broker.findings.values()].find((it) => it.sentence === message);
+      if (finding !== undefined) checkFinding(nodeId, level, finding);
+      else checkLogLine(nodeId, level, message + details.join(''), this.machines.hasSlowDisks);
       // The deletion of a topic may remove the file before the next inspection.
       if (message.startsWith('Set aside')) this.inspectLogDirectories(nodeId);
       if (message.startsWith('Truncating the log'))

@@ -1,11 +1,11 @@
 /** In the calm mode, a node must report no loss or damage. Any warning or error that is not listed here is a false alarm. */
+import type { Finding } from './findings.ts';
 import { Violation } from './violation.ts';
 
 const ORDINARY_WARNINGS: readonly RegExp[] = [
   // Another node is away.
   /^Node \d+ is waiting for the metadata quorum/,
   /^heartbeat to the controller failed/,
-  /^voter \d+ does not count .* it does not fetch the metadata log/,
   /^controlled shutdown timed out waiting for the controller/,
   /^\S+ has no leader until a replica with all committed records is online/,
   /^cannot .* error=writing its metadata: (disconnected|LEADER_NOT_AVAILABLE|NOT_ENOUGH_REPLICAS|NOT_LEADER_OR_FOLLOWER)/,
@@ -20,7 +20,17 @@ const ORDINARY_WARNINGS: readonly RegExp[] = [
 /** The counterpart of REQUEST_TIMED_OUT on a node that leads the tier's metadata partition itself. */
 const SLOW_DISK_WARNING = /^cannot .* error=its metadata was not read back in time/;
 
-/** Judges a line of a node's log. A node logs each finding as a warning or an error. */
+/** Judges a finding. Only the quorum's leader may raise one that is more than information, about a voter that is away. */
+export function checkFinding(nodeId: number, level: string, finding: Finding): void {
+  const { cause, sentence, records } = finding;
+  if (level === 'info' || (cause === 'voterMissing' && finding.nodeId !== undefined)) return;
+  throw new Violation(
+    records?.partition ?? `node ${nodeId}`,
+    `node ${nodeId} raises a false alarm: ${sentence}`,
+  );
+}
+
+/** Judges a line of a node's log that is not a finding. */
 export function checkLogLine(
   nodeId: number,
   level: string,

@@ -8,8 +8,17 @@ import { Violation } from './violation.ts';
 
 export type Finding = {
   readonly cause: string;
+  /** The judge only quotes it. */
   readonly sentence: string;
   readonly topic?: string;
+  readonly nodeId?: number;
+  readonly records?: {
+    readonly partition: string;
+    readonly lastOffset?: number;
+    readonly mayBeCompacted?: boolean;
+    readonly path?: string;
+    readonly abortedProducerIds?: readonly number[];
+  };
 };
 
 /** A promised record that a fault has taken, and the nodes whose disks show that. */
@@ -27,7 +36,7 @@ export class Findings {
   /** By topic id and partition. */
   private readonly ledgers: ReadonlyMap<string, Ledger>;
   /** A finding about set-aside files returns after each restart. */
-  private readonly knownSentences: Set<string> = new Set();
+  private readonly knownSetAside: Set<string> = new Set();
   /** The replicas with a damaged file, such as `2 orders-0`. */
   private readonly damaged: Set<string> = new Set();
   /** The replicas that were damaged at any time. No broker repairs deleted records, which a crash can make readable again. */
@@ -108,13 +117,18 @@ export class Findings {
 
   /** Takes a finding that a node has just raised. */
   onRaised(nodeId: number, finding: Finding, readDisks: () => Disks): void {
-    const { cause, sentence, topic } = finding;
-    if (!JUDGED_CAUSES.includes(cause) || this.knownSentences.has(sentence)) return;
-    if (cause === 'recordsSetAside') this.knownSentences.add(sentence);
-    const name = new RegExp(`${topic ?? '\\w+'}-\\d+`).exec(sentence)![0];
+    const { cause, sentence, records } = finding;
+    const identity = JSON.stringify([nodeId, cause, records]);
+    if (!JUDGED_CAUSES.includes(cause) || this.knownSetAside.has(identity)) return;
+    if (records === undefined)
+      throw new Violation(`node ${nodeId}`, `names no partition in: ${sentence}`);
+    if (cause === 'recordsSetAside') this.knownSetAside.add(identity);
+    const name = records.partition;
     if (
       !this.isFounded(nodeId, name, finding, readDisks) &&
-      !isCompactedAway(nodeId, name, sentence, readDisks)
+      !(
+        records.mayBeCompacted && isCompactedAway(nodeId, records.lastOffset!, readDisks().of(name))
+      )
     )
       throw new Violation(name, `has lost nothing, but node ${nodeId} reports: ${sentence}`);
     // A finding about damage ends with its repair, and says nothing about a loss.
@@ -141,9 +155,10 @@ export class Findings {
   private isFounded(
     nodeId: number,
     name: string,
-    { cause, topic, sentence }: Finding,
+    { cause, topic, records }: Finding,
     readDisks: () => Disks,
   ): boolean {
+    const lastOffset = records?.lastOffset;
     const isDamaged = this.damaged.has(`${nodeId} ${name}`);
     const ledger = [...this.ledgers.values()].find((it) => it.name === name && !it.isDeleted);
     // An internal topic has no ledger, so only a replica's disk shows what its coordinator has deleted.
@@ -151,17 +166,14 @@ export class Findings {
       ledger === undefined
         ? startsAfter(readDisks().of(name), offset)
         : [...ledger.promised()].every(([it]) => it > offset);
-    if (cause === 'recordsDamaged') {
-      const lastOffset = Number([...sentence.matchAll(/offsets \d+ to (\d+)/g)].at(-1)?.[1]);
-      return isDamaged || (this.everDamaged.has(`${nodeId} ${name}`) && isDeletedUpTo(lastOffset));
-    }
+    if (cause === 'recordsDamaged')
+      return isDamaged || (this.everDamaged.has(`${nodeId} ${name}`) && isDeletedUpTo(lastOffset!));
     // A follower with a gap "reports `recordsSetAside` if its last record does not return", as an unreplicated one need not.
-    const [, truncatedOffset] = /after an offset gap, up to offset (\d+)/.exec(sentence) ?? [];
-    if (this.unreplicated.has(`${nodeId} ${name} ${truncatedOffset}`)) return true;
+    if (cause === 'recordsSetAside' && this.unreplicated.has(`${nodeId} ${name} ${lastOffset}`))
+      return true;
     // The other replicas may have deleted the records of removed segments, under a leader that this node has not heard from.
-    const [, lastOffset] = /has lost offsets \d+ to (\d+) /.exec(sentence) ?? [];
-    if (isDamaged && lastOffset !== undefined && ledger !== undefined)
-      return isDeletedUpTo(Number(lastOffset));
+    if (cause === 'recordsMissing' && isDamaged && lastOffset !== undefined && ledger !== undefined)
+      return isDeletedUpTo(lastOffset);
     if (this.shortened.has(name) || this.uncleanTopics.includes(topic ?? '')) return true;
     // A node without its former files, and without a peer's, cannot know that they had no further records.
     const hasPeerRecords = ({ topicIds }: Stored): boolean =>
@@ -186,16 +198,7 @@ export class Findings {
 }
 
 /** A follower with a gap "reports `recordsSetAside` if its last record does not return", as a compacted one does not. */
-function isCompactedAway(
-  nodeId: number,
-  name: string,
-  sentence: string,
-  readDisks: () => Disks,
-): boolean {
-  const match = /after an offset gap, up to offset (\d+), .* has compacted/.exec(sentence);
-  if (match === null) return false;
-  const offset = Number(match[1]);
-  const { copies } = readDisks().of(name);
+function isCompactedAway(nodeId: number, offset: number, { copies }: Stored): boolean {
   return copies.some(
     (it) => it.nodeId === nodeId && offset < it.endOffset && !it.records.has(offset),
   );

@@ -1,4 +1,5 @@
 /** A `read_committed` consumer receives all records of a committed transaction, and none of any other. */
+import type { Finding } from './findings.ts';
 import { type JudgeContext, Violation } from './violation.ts';
 
 export type Transaction = {
@@ -18,15 +19,6 @@ export type Transaction = {
 
 /** A producer commits offsets for one group, so the topic's name stands for that group's partition. */
 export const OFFSETS = '__consumer_offsets';
-
-/** A deposed leader may log this too. Its marker is never committed, so it raises no finding. */
-const ABORTING =
-  /^Aborting the transaction of producer (\d+) .* of (\S+), which .* does not have it open/;
-const FINDING =
-  /^Broker \d+ has aborted the transaction of producer (\d+) at offsets \S+ to \S+ of (\S+),/;
-
-/** "A leader whose log ends before the remote tier does [...] aborts the transactions whose markers it has lost." */
-const TIER_FINDING = /^Node \d+ has lost local records of (\S+): .* possibly committed: (.*)/;
 
 export function isCommitted(
   { state, seenAs, reportedIn, isExempt }: Transaction,
@@ -85,21 +77,25 @@ export class Transactions {
   }
 
   /** A broker may abort a committed transaction only after a loss, and must say so. */
-  onLogged(message: string): void {
-    const [, id, partition] = ABORTING.exec(message) ?? FINDING.exec(message) ?? [];
-    if (id !== undefined) this.onAborted(id, partition!, message);
-    const [, tiered, list = ''] = TIER_FINDING.exec(message) ?? [];
-    for (const it of list.match(/(?<=producer )\d+/g) ?? []) this.onAborted(it, tiered!, message);
+  onRaised({ cause, sentence, records }: Finding): void {
+    for (const id of records?.abortedProducerIds ?? []) {
+      // "A leader whose log ends before the remote tier does [...] aborts the transactions whose markers it has lost."
+      if (!this.onAborting(id, records!.partition) && cause === 'transactionInDoubt')
+        throw new Violation(`producer ${id}`, `has lost nothing, but: ${sentence}`);
+    }
   }
 
-  private onAborted(id: string, partition: string, message: string): void {
+  /**
+   * Returns whether a loss explains the abort. A leader logs it before its finding, which a crash can prevent. A deposed
+   * leader may log it without a loss, because its marker is never committed.
+   */
+  onAborting(producerId: number, partition: string): boolean {
     const affected = this.all.filter(
-      (it) => it.producerId === Number(id) && (it.hasLoss || it.isExempt),
+      (it) => it.producerId === producerId && (it.hasLoss || it.isExempt),
     );
     for (const it of affected)
       it.reportedIn.add(partition.startsWith(OFFSETS) ? OFFSETS : partition);
-    if (affected.length === 0 && FINDING.test(message))
-      throw new Violation(`producer ${id}`, `has lost nothing, but: ${message}`);
+    return affected.length > 0;
   }
 
   /** In these cases, "the producer's next marker decides". Default: all producers. */
