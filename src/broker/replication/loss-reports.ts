@@ -44,7 +44,7 @@ export class LossReports {
   /** The losses that are neither reported nor repaired. */
   private readonly suspicions: Map<Partition, ShortLog & { readonly leaderEpoch: number }> =
     new Map();
-  /** The last records of the logs that have had an offset gap. A follower truncates them, and expects them to return. */
+  /** The last records of the logs that have had an offset gap or no topic id. A follower gives them up, and expects them to return. */
   private readonly gapEnds: Map<Partition, StoredLoss[]> = new Map();
   private areSuspicionsStored = false;
   /** The topic id checkpoint of each log directory, once a suspected loss has needed it. */
@@ -95,7 +95,7 @@ export class LossReports {
     }
     const { log } = partition;
     if (log !== null && log.gapStartOffset >= 0 && partition.replicaCount > 1)
-      this.addGapEnd(partition, log.logEndOffset, log.epochForOffset(log.logEndOffset - 1));
+      this.expectEndOf(partition, log);
     const leaderEpoch = storedEpoch < 0 ? partition.leaderEpoch : storedEpoch;
     const missing = log?.missing;
     if (formerEndOffset === UNKNOWN_END_OFFSET) {
@@ -133,6 +133,10 @@ export class LossReports {
       this.areSuspicionsStored = false;
   }
 
+  private expectEndOf(partition: Partition, log: Log): void {
+    this.addGapEnd(partition, log.logEndOffset, log.epochForOffset(log.logEndOffset - 1));
+  }
+
   private addGapEnd(partition: Partition, endOffset: number, leaderEpoch: number): void {
     const { topic, partitionIndex, topicId } = partition;
     const known = this.gapEnds.get(partition) ?? [];
@@ -162,12 +166,13 @@ export class LossReports {
     return this.topicIdFiles.flatMap((it) => it.get(`${topic}-${partitionIndex}`) ?? []);
   }
 
-  /** Compares a log that startup has found or created with the metadata. */
-  onLoaded(partition: Partition, image: PartitionImage, log: Log, wasFound: boolean): void {
+  /** Compares the partition's log with the metadata. `found` is another log if startup has marked that one as stray. */
+  onLoaded(partition: Partition, image: PartitionImage, log: Log, found: Log | undefined): void {
     const { node } = this;
     const isOnlyReplica = image.replicas.length === 1;
+    if (found?.isUnidentified && !isOnlyReplica) this.expectEndOf(partition, found);
     // An operator has at most copied the stopped broker's files to a directory with a new id.
-    if (isOnlyReplica && wasFound && node.resumedRun === 'last') return;
+    if (isOnlyReplica && found === log && node.resumedRun === 'last') return;
     if (isOnlyReplica && node.resumedRun === 'earlier' && !isDirectoryReplaced(node, image)) {
       const sentence =
         `Broker ${node.nodeId} serves ${log.topic}-${log.partition} from an older copy of ${log.logDirectory.path}, such ` +
@@ -225,10 +230,10 @@ export class LossReports {
         log.epochForOffset(offset) < leaderEpoch &&
         log.missing.expected.some((it) => it.startOffset <= offset && offset < it.endOffset);
       const sentence =
-        `Broker ${this.node.nodeId} had records of ${log.topic}-${log.partition} after an offset gap, up to offset ${offset}, ` +
+        `Broker ${this.node.nodeId} had records of ${log.topic}-${log.partition}, up to offset ${offset}, ` +
         `that the leader does not have${mayBeCompacted ? ', perhaps because it has compacted them' : ''}. ` +
-        'They may have been acknowledged: read the *.unconfirmed.log files of the ' +
-        `partition in ${log.logDirectory.path} with odradek dump-log.`;
+        'They followed an offset gap, or their directory had lost its topic id. They may have been acknowledged: read the ' +
+        `*.unconfirmed.log files or the stray directory of the partition in ${log.logDirectory.path} with odradek dump-log.`;
       this.raise(partition, 'gap', 'recordsSetAside', sentence, {
         lastOffset: offset,
         mayBeCompacted,

@@ -414,7 +414,7 @@ export class ReplicaManager {
     log.updateConfig(config);
     partition.log = log;
     if (!this.hasLoaded || blocked?.isFromStartup)
-      this.losses.onLoaded(partition, image, log, log === loaded);
+      this.losses.onLoaded(partition, image, log, loaded);
     for (const loss of blocked?.losses ?? []) this.losses.suspect(partition, loss);
     for (const stray of duplicates) this.losses.onDuplicateSetAside(partition, stray);
     this.partitions.touch(partition);

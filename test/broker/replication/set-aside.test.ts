@@ -169,7 +169,7 @@ it('a follower sets aside the records after an offset gap before it copies them 
 });
 
 it.each([
-  ['reports', 4, [expect.stringContaining('after an offset gap, up to offset 4')]],
+  ['reports', 4, [expect.stringContaining('up to offset 4, that the leader does not have')]],
   ['does not report', 5, []],
 ])(
   'a follower that restarts during the repair of a gap %s its last record',

@@ -29,16 +29,20 @@ function segment(text: string): Buffer {
   return Buffer.concat(batches);
 }
 
-/** Takes the log of each node, after a space what it has set aside, and after `@` its checkpointed high watermark. */
+/**
+ * Takes the log of each node, after a space what it has set aside, after another one a stray directory without a topic id, and
+ * after `@` its checkpointed high watermark. A log that begins with `?` has no topic id.
+ */
 function disks(...logs: string[]): Disks {
   const files = logs.map((text, i) => {
     const [stored = '', highWatermark = 0] = text.split('@');
-    const [log = '', aside = ''] = stored.split(' ');
+    const [log = '', aside = '', stray = ''] = stored.split(' ');
     const entries = {
       '/data/meta.properties': Buffer.of(),
       '/data/replication-offset-checkpoint': Buffer.from(`0\n1\nt 0 ${highWatermark}\n`),
-      '/data/t-0/0.log': segment(log),
-      '/data/t-0/partition.metadata': Buffer.of(),
+      '/data/t-0/0.log': segment(log.replace('?', '')),
+      '/data/t-0.id-stray/0.log': segment(stray),
+      ...(log.startsWith('?') ? {} : { '/data/t-0/partition.metadata': Buffer.from('topic_id') }),
       '/data/0.t-0.id.1.committed.log': segment(aside),
     };
     return [i + 1, new Map(Object.entries(entries))] as const;
@@ -253,6 +257,27 @@ describe('the judge', () => {
     expect(recover).toThrow('no finding reports the loss of b at 1');
     judge.findings.onRaised(2, findingOf('recordsMissing'), noDisks);
     expect(recover).not.toThrow();
+  });
+
+  it('demands a report of records whose only copy has lost its topic id', () => {
+    const { judge } = judgeOf('abc');
+    const recovered = () => disks('a', 'a  abc');
+    judge.onFault(disks('a', 'abc'), disks('a', '?abc'), 2);
+    expect(() => judge.findings.onWhole(recovered)).toThrow(
+      'no finding reports the loss of b at 1',
+    );
+    judge.findings.onRaised(2, findingOf('recordsSetAside', { lastOffset: 2 }), recovered);
+    expect(() => judge.findings.onWhole(recovered)).not.toThrow();
+  });
+
+  it('accepts the report of a stray directory only if its last batch has not returned', () => {
+    const raise = (nodeId: number, log: string) => () => {
+      const finding = findingOf('recordsSetAside', { lastOffset: 2 });
+      judgeOf('ab').judge.findings.onRaised(nodeId, finding, () => disks(`${log}  abc`, 'ab'));
+    };
+    expect(raise(1, 'abc')).toThrow('has lost nothing');
+    expect(raise(2, 'ab')).toThrow('has lost nothing');
+    expect(raise(1, 'ab')).not.toThrow();
   });
 
   it('demands no report of a lost end that no checkpoint covers', () => {

@@ -48,6 +48,8 @@ export type Stored = {
   readonly copies: Copy[];
   /** The ids of the records in set-aside files, and in stray or future directories. */
   readonly aside: Set<string>;
+  /** The directories without a topic id, also once they are renamed as stray. */
+  readonly unidentified: Copy[];
   readonly tier: Batch[];
   /** The topic id in each copy's `partition.metadata`. */
   readonly topicIds: Map<Copy, string>;
@@ -60,6 +62,7 @@ export type Stored = {
 const SEGMENT = /^(\/[^/]+\/([^/]+-\d+))\/\d+\.log(?:\.swap)?$/;
 const SET_ASIDE = /^\/[^/]+\/\d+\.([^/]+?-\d+)\.[^/]+\.log$/;
 const OTHER_DIRECTORY = /^\/[^/]+\/([^/]+-\d+)\.\w+-(?:stray|future)\/\d+\.log$/;
+const LOG_OR_STRAY = /^(\/[^/]+\/([^/]+-\d+)(?:\.\w+-stray)?)\/\d+\.log$/;
 const CHECKPOINT = /^\/[^/]+\/(replication|recovery-point|log-start)-offset-checkpoint$/;
 const FIELDS = {
   replication: 'highWatermarks',
@@ -80,6 +83,7 @@ export class Disks {
   ) {
     for (const [nodeId, files] of filesByNode) {
       this.addNode(nodeId, files, damaged);
+      this.addUnidentified(nodeId, files);
       this.addCheckpoints(nodeId, files);
       const roots = [...files.keys()].flatMap((it) => it.match(/^.*(?=meta\.properties$)/) ?? []);
       this.logDirectories.set(nodeId, roots);
@@ -104,6 +108,7 @@ export class Disks {
       stored = {
         copies: [],
         aside: new Set(),
+        unidentified: [],
         tier: [],
         topicIds: new Map(),
         highWatermarks: new Map(),
@@ -133,6 +138,19 @@ export class Disks {
         offsets.set(nodeId, Math.max(Number(offset), offsets.get(nodeId) ?? 0));
       }
     }
+  }
+
+  private addUnidentified(nodeId: number, files: Files): void {
+    const directories = new Map<string, { name: string; batches: Batch[] }>();
+    for (const [path, bytes] of files) {
+      const [, directory, name] = LOG_OR_STRAY.exec(path) ?? [];
+      if (name === undefined || name.startsWith('__cluster_metadata')) continue;
+      if (files.get(`${directory}/partition.metadata`)?.includes('topic_id')) continue;
+      if (!directories.has(directory!)) directories.set(directory!, { name, batches: [] });
+      directories.get(directory!)!.batches.push(...readAround(bytes, bytes.length));
+    }
+    for (const [directory, { name, batches }] of directories)
+      this.of(name).unidentified.push(new Copy(nodeId, directory, batches));
   }
 
   private addNode(nodeId: number, files: Files, damaged: DamagedSizes): void {

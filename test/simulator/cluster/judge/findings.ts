@@ -171,6 +171,8 @@ export class Findings {
     // A follower with a gap "reports `recordsSetAside` if its last record does not return", as an unreplicated one need not.
     if (cause === 'recordsSetAside' && this.unreplicated.has(`${nodeId} ${name} ${lastOffset}`))
       return true;
+    if (cause === 'recordsSetAside' && isOnlyInStray(nodeId, lastOffset, readDisks().of(name)))
+      return true;
     // The other replicas may have deleted the records of removed segments, under a leader that this node has not heard from.
     if (cause === 'recordsMissing' && isDamaged && lastOffset !== undefined && ledger !== undefined)
       return isDeletedUpTo(lastOffset);
@@ -204,10 +206,27 @@ function isCompactedAway(nodeId: number, offset: number, { copies }: Stored): bo
   );
 }
 
-/** Returns whether the node has a later batch, or a checkpoint of a later high watermark. */
-function provesLoss({ copies, highWatermarks }: Stored, nodeId: number, offset: number): boolean {
+/** A directory without a topic id "may belong to a deleted topic", but its node cannot know that. */
+function isOnlyInStray(nodeId: number, offset: number | undefined, stored: Stored): boolean {
+  const own = stored.copies.find((it) => it.nodeId === nodeId);
+  return stored.unidentified.some((stray) => {
+    const batch = stray.batches.find((it) => it.lastOffset === offset);
+    if (stray.nodeId !== nodeId || batch === undefined) return false;
+    return !own?.batches.some(
+      (it) => it.lastOffset === offset && it.leaderEpoch === batch.leaderEpoch,
+    );
+  });
+}
+
+/** Returns whether the node has a later batch, a checkpoint of a later high watermark, or the batch without its topic id. */
+function provesLoss(
+  { copies, unidentified, highWatermarks }: Stored,
+  nodeId: number,
+  offset: number,
+): boolean {
   if (offset < (highWatermarks.get(nodeId) ?? 0)) return true;
-  return copies.some((it) => it.nodeId === nodeId && offset < it.endOffset);
+  const unloaded = unidentified.filter((it) => !it.directory.endsWith('-stray'));
+  return [...copies, ...unloaded].some((it) => it.nodeId === nodeId && offset < it.endOffset);
 }
 
 /** Returns whether a replica's first batch, or its checkpointed log start offset, lies beyond the offset. */
