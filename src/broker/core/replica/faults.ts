@@ -9,7 +9,7 @@ export const FAULTS = [
   'shortEnd',
   /** The log is empty, and its log directory was replaced. */
   'lostLog',
-  /** A replica is in sync again, and expects the records that it had before a gap or a short end. */
+  /** A replica is in sync again, and expects the records that it had before a gap, a short end or the loss of its topic id. */
   'unreturned',
   /** The files of the first segments were removed. */
   'lostStart',

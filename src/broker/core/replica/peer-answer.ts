@@ -66,7 +66,9 @@ export function peerFactOf(answer: PeerAnswer, log: LogEvidence): PeerFact {
       return answer.refusals.some(isTemporary) ? 'unsure' : 'lacks';
     case 'batches':
       if (answer.isHeld || !maySkipTombstone(answer.compaction, log)) return 'has';
-      return (answer.compaction?.supersedingEndOffset ?? 0) > log.logEndOffset ? 'lacks' : 'unsure';
+      // A leader states the gaps that faults have left, so only compaction explains those of a silent one.
+      if (answer.compaction === null) return 'lacks';
+      return answer.compaction.supersedingEndOffset > log.logEndOffset ? 'lacks' : 'unsure';
     case 'epochEnd':
       return answer.endOffset >= log.missing.catchUp.target.endOffset ? 'has' : 'lacks';
     case 'divergence': {

@@ -22,7 +22,8 @@ export function recordSkipped(following: FollowedPartition, log: Log, batches: B
     const supersedingEndOffset = compaction?.supersedingEndOffset ?? 0;
     if (maySkipTombstone(compaction, log)) {
       // The file shows that the log is compacted, even if its own cleaner never runs.
-      if (supersedingEndOffset > 0 || log.compaction === 'policy') tombstones.ensureStored();
+      if (compaction === null || supersedingEndOffset > 0 || log.compaction === 'policy')
+        tombstones.ensureStored();
       if (!tombstones.covers(appendedEndOffset))
         tombstones.extendTo(compaction?.removedEndOffset ?? endOffset);
     }

@@ -178,7 +178,7 @@ describe("a peer's answer", () => {
     [{ ...refused({ kind: 'noGoodCopy' }), roundCount: 2 }, 'pending'],
     [refused({ kind: 'noGoodCopy' }, { kind: 'redirects' }, error('OFFSET_OUT_OF_RANGE')), 'lacks'],
     ...TEMPORARY.map((refusal) => [refused({ kind: 'noGoodCopy' }, refusal), 'unsure']),
-    [batches(), 'unsure'],
+    [batches(), 'lacks'],
     [batches({ isHeld: true }), 'has'],
     [stated(100, 200), 'has'],
     [stated(101, 100), 'unsure'],

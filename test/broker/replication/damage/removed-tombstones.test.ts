@@ -50,6 +50,11 @@ function turnOffCompaction(cluster: DamageCluster, nodeId: number): void {
   cluster.runUntil(() => !cluster.log(nodeId).config.cleanupCompact, 'the new policy');
 }
 
+/** Makes the leader's Fetch responses those of Apache Kafka. */
+function stateNothing(cluster: DamageCluster, nodeId: number): void {
+  vi.spyOn(cluster.log(nodeId), 'compaction', 'get').mockReturnValue('never');
+}
+
 function expectRejoin(cluster: DamageCluster, nodeId: number, copies: number): void {
   cluster.restart(nodeId);
   cluster.awaitInSync();
@@ -163,7 +168,7 @@ describe('a follower that has missed a removed tombstone copies the log', () => 
 
   it('from a leader that states nothing, like Apache Kafka', () => {
     const cluster = withDeletedKey();
-    vi.spyOn(cluster.log(2), 'compaction', 'get').mockReturnValue('never');
+    stateNothing(cluster, 2);
     expectRejoin(cluster, 1, 1);
   });
 
@@ -179,7 +184,7 @@ describe('a follower that has missed a removed tombstone copies the log', () => 
       cluster.stopCleanly(3);
       cluster.append(-1, 'gone', true);
       outliveTombstones(cluster);
-      if (!isStated) vi.spyOn(cluster.log(2), 'compaction', 'get').mockReturnValue('never');
+      if (!isStated) stateNothing(cluster, 2);
       cluster.restart(1);
       cluster.awaitInSync();
       cluster.electPreferred();
@@ -246,10 +251,32 @@ it.each([false, true])(
 it('a follower that knows of a former policy copies from a leader that states nothing', () => {
   const cluster = withDeletedKey();
   turnOffCompaction(cluster, 2);
-  vi.spyOn(cluster.log(2), 'compaction', 'get').mockReturnValue('never');
+  stateNothing(cluster, 2);
   cluster.restart(1);
   cluster.awaitInSync();
   expect(offsetsBelow(cluster, 1, 6)).toEqual([3]);
+});
+
+describe('after compaction has been turned off, and with a leader that states nothing', () => {
+  it('a follower that has never compacted the log copies it', () => {
+    const cluster = withDeletedKey();
+    cluster.disk(1).remove(FILE);
+    turnOffCompaction(cluster, 2);
+    stateNothing(cluster, 2);
+    cluster.restart(1);
+    cluster.awaitInSync();
+    expect(offsetsBelow(cluster, 1, 6)).toEqual([3]);
+  });
+
+  it('a follower of a log without gaps copies nothing', () => {
+    const cluster = withStoppedFollower({ 'min.cleanable.dirty.ratio': '1' });
+    turnOffCompaction(cluster, 1);
+    for (let i = 0; i < 8; i++) cluster.append(-1, 'changed');
+    stateNothing(cluster, 1);
+    cluster.restart(3);
+    cluster.awaitInSync();
+    expect([copyCount(cluster, 3), cluster.findings(3)]).toEqual([0, []]);
+  });
 });
 
 describe('a follower also copies from a leader that has only copied the compacted log', () => {
@@ -293,10 +320,19 @@ describe('a follower also copies from a leader that has only copied the compacte
 
   it('from a source that states nothing', () => {
     const cluster = withRemovedTombstone();
-    vi.spyOn(cluster.log(1), 'compaction', 'get').mockReturnValue('never');
+    stateNothing(cluster, 1);
     cluster.restart(2);
     cluster.awaitInSync();
     turnOffCompaction(cluster, 1);
+    expect(offsetsCopiedFromSecond(cluster)).toEqual([3]);
+  });
+
+  it('from a source that states nothing, after compaction has been turned off', () => {
+    const cluster = withRemovedTombstone();
+    for (const nodeId of [2, 5]) cluster.disk(nodeId).remove(FILE);
+    turnOffCompaction(cluster, 1);
+    stateNothing(cluster, 1);
+    cluster.restart(2);
     expect(offsetsCopiedFromSecond(cluster)).toEqual([3]);
   });
 
