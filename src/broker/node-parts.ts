@@ -223,10 +223,9 @@ export class NodeParts implements NodeView {
     const ports = quorumPorts(this, peers, responses);
     const { metadataLog, quorumOptions } = node;
     this.isNewToCluster = metadataLog.logEndOffset === 0;
-    const hasRun = node.cleanBrokerEpoch >= 0 || intactEpochs.length > 0;
-    this.mayHaveLostWrites = !hasRun;
-    this.hasStartedBlank =
-      !config.isStandalone && !hasRun && [...logs.logs()].every((it) => it.isMetadataLog);
+    this.mayHaveLostWrites = node.cleanBrokerEpoch < 0 && intactEpochs.length === 0;
+    const isEmpty = [...logs.logs()].every((it) => it.isMetadataLog);
+    this.hasStartedBlank = !config.isStandalone && this.mayHaveLostWrites && isEmpty;
     this.quorum = new QuorumHost(this, disk, metadataLog, quorumOptions, ports, prng.split());
     const { quorum } = this;
     const bootstrap = config.isController ? this.findBootstrapRecords() : [];

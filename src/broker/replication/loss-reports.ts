@@ -44,7 +44,7 @@ export class LossReports {
   /** The losses that are neither reported nor repaired. */
   private readonly suspicions: Map<Partition, ShortLog & { readonly leaderEpoch: number }> =
     new Map();
-  /** The last records of the logs that have had an offset gap or no topic id. A follower gives them up, and expects them to return. */
+  /** The last records of the logs with an offset gap or no topic id. A follower gives them up, and expects them to return. */
   private readonly gapEnds: Map<Partition, StoredLoss[]> = new Map();
   private areSuspicionsStored = false;
   /** The topic id checkpoint of each log directory, once a suspected loss has needed it. */

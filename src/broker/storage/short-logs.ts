@@ -14,7 +14,10 @@ import type { LogStore, SuspectedLoss } from '../log/state/log-store.ts';
 export type ShortLog = SuspectedLoss & {
   /** The partition's leader epoch when the replica first restarted with the loss. Only the metadata tells it. */
   readonly leaderEpoch?: number;
-  /** Whether the log had records after an offset gap, or no topic id. `highWatermark` is then their end, and `leaderEpoch` that of the last. */
+  /**
+   * Whether the log had records after an offset gap, or without a topic id. `highWatermark` is then their end, and
+   * `leaderEpoch` that of the last.
+   */
   readonly isAfterGap?: boolean;
 };
 export type StoredLoss = Omit<ShortLog, 'description'>;

@@ -1,5 +1,8 @@
 /** A directory without a topic id becomes stray. Its replica reports the records that the partition has lost with it. */
 import { expect, it } from 'vitest';
+import { FINDINGS_PAGE } from '../../../src/broker/core/why/node-facts.ts';
+import { factsPage } from '../../../src/broker/server/diagnostics/node-facts.ts';
+import { EVERYTHING } from '../../../src/broker/server/diagnostics/visibility.ts';
 import type { SimCluster } from '../../simulator/sim-cluster.ts';
 import {
   clusterWithRecords,
@@ -55,6 +58,19 @@ it.each([
     expect(lossesOf(cluster)).toEqual(REPORT);
   },
 );
+
+it("a finding's fields about its records stay on the node", () => {
+  const cluster = withOneInSyncReplica([]);
+  loseTopicId(cluster, 2);
+  start(cluster, 1, 2);
+  consume(cluster, 2);
+  expect(lossesOf(cluster)).toEqual(REPORT);
+  const { broker } = cluster.node(2).sim;
+  const [raised] = broker.findings.values();
+  expect(raised!.records).toMatchObject({ partition: 't-0', lastOffset: 3 });
+  const page = factsPage(broker, FINDINGS_PAGE, broker.nowMs, broker.wallMs, EVERYTHING);
+  expect(page.findings).toEqual([{ cause: 'recordsSetAside', sentence: REPORT[0], topic: 't' }]);
+});
 
 it('the report outlasts a power loss before the election', () => {
   const cluster = withOneInSyncReplica(['x', 'y']);

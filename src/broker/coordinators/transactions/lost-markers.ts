@@ -111,9 +111,9 @@ export class LostMarkers {
   reportAmbiguous(partition: Partition, producerId: number, range: TransactionRange): void {
     const sentence =
       `The crash of broker ${this.node.nodeId} may have removed the transaction marker of producer ${producerId} after offsets ` +
-      `${range.firstOffset} to ${range.lastOffset} of ${partition.topic}-${partition.partitionIndex}, and its coordinator has too many ` +
-      "producers to tell. These records take the outcome of their producer's next marker. Compare it with the application's: " +
-      'see "Lost transaction markers" in docs/internals/recovery.md.';
+      `${range.firstOffset} to ${range.lastOffset} of ${partition.topic}-${partition.partitionIndex}, and its ` +
+      "coordinator has too many producers to tell. These records take the outcome of their producer's next marker. " +
+      `Compare it with the application's: see "Lost transaction markers" in docs/internals/recovery.md.`;
     this.losses.raise(
       partition,
       `transaction ${range.firstOffset}`,

@@ -448,7 +448,8 @@ export class SegmentScan {
     for (let positionBytes = startBytes; positionBytes < startBytes + CHAIN_BYTES; ) {
       if (!(yield* window.load(positionBytes, HEADER_SIZE_BYTES))) {
         // A batch inside a record's value is followed by the record's header count, which is one byte.
-        // A real one is followed by nothing, or by a torn header, whose base offset begins with two zeros. A single zero fits both.
+        // A real one is followed by nothing, or by a torn header, whose base offset begins with two zeros.
+        // A single zero fits both.
         if (positionBytes >= window.sizeBytes) return -1;
         const left = yield* this.bytesAt(positionBytes, window.sizeBytes - positionBytes);
         if (left.length === 1 && left[0] === 0) this.ambiguousEndOffset = nextOffset;
