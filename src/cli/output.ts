@@ -82,12 +82,18 @@ export function lineAligner(
   return (line) => line.map(pad).join('  ').trimEnd();
 }
 
-let stringWidth: ((text: string) => number) | undefined;
+type StringWidth = typeof import('string-width').default;
+
+let stringWidth: StringWidth | undefined;
 
 /** Returns the columns that a terminal needs for a text. Only text beyond Latin letters loads the library. */
 function widthOf(text: string): number {
   if (/^[ -\u00ac\u00ae-\u02ff]*$/.test(text)) return text.length;
-  stringWidth ??= (loadPackage('string-width') as typeof import('string-width')).default;
+  if (stringWidth === undefined) {
+    // The bundled copy exports the function itself.
+    const loaded = loadPackage('string-width') as StringWidth | { default: StringWidth };
+    stringWidth = 'default' in loaded ? loaded.default : loaded;
+  }
   return stringWidth(text);
 }
 

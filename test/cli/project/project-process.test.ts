@@ -300,6 +300,15 @@ it(
   PATIENT.timeout,
 );
 
+it('the built command aligns a table with wide characters', async () => {
+  await detach('--port 0 --memory');
+  const added = await odradek('quotas alter client-id=注文 --set producer_byte_rate=1000');
+  expect(added.code, added.stderr).toBe(0);
+  const [heading = '', row = ''] = (await odradek('quotas list')).stdout.split('\n');
+  expect(row).toContain('注文');
+  expect(row.replace('注文', 'wide').indexOf('producer_byte_rate')).toBe(heading.indexOf('QUOTA'));
+});
+
 it("Kafka's reset tool, which needs no address, leaves the topics of another broker on 9092", async () => {
   await using other = await startBroker({ port: 0, memory: true });
   redirects[9092] = other.listeners[0]!.port;
