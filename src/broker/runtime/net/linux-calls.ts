@@ -32,6 +32,8 @@ type Koffi = {
 
 /** The C libraries have no wrapper for cachestat. Its number is the same on x64 and arm64. */
 const SYS_CACHESTAT = 451;
+const PROT_READ = 1;
+const MAP_PRIVATE = 2;
 
 /** Bun and Deno imitate Node's sockets, but buffer their data elsewhere. */
 export const HAS_LINUX_CALLS: boolean =
@@ -47,11 +49,26 @@ export function loadLinuxCalls(): LinuxCalls {
   const syscall = libc.func(
     'long syscall(long number, long file, void *in, void *out, long flags)',
   );
+  const mmap = libc.func(
+    'long mmap(long address, size_t size, int protection, int flags, int file, long position)',
+  );
+  const mincore = libc.func('int mincore(long address, size_t size, void *pages)');
+  const munmap = libc.func('int munmap(long address, size_t size)');
   const pageBytes = libc.func('int getpagesize()')();
   /** `struct cachestat_range`. Its first field also serves as the position for sendfile. */
   const range = new BigUint64Array(2);
   /** `struct cachestat`, whose first field is the number of cached pages. */
   const counts = new BigUint64Array(5);
+  /** Asks a mapping, which is never read. It costs more than cachestat. */
+  const isResident = (file: number, firstPage: number, pageCount: number): boolean => {
+    const sizeBytes = pageCount * pageBytes;
+    const address = mmap(0, sizeBytes, PROT_READ, MAP_PRIVATE, file, firstPage * pageBytes);
+    if (address === -1) return false;
+    const pages = Buffer.allocUnsafe(pageCount);
+    const isKnown = mincore(address, sizeBytes, pages) === 0;
+    munmap(address, sizeBytes);
+    return isKnown && pages.every((it) => (it & 1) === 1);
+  };
   return {
     sendfile(socket, file, positionBytes, sizeBytes) {
       range[0] = BigInt(positionBytes);
@@ -62,8 +79,12 @@ export function loadLinuxCalls(): LinuxCalls {
       range[0] = BigInt(positionBytes);
       range[1] = BigInt(sizeBytes);
       if (syscall(SYS_CACHESTAT, file, range, counts, 0) !== 0) return null;
-      const endPage = Math.ceil((positionBytes + sizeBytes) / pageBytes);
-      return Number(counts[0]) >= endPage - Math.floor(positionBytes / pageBytes);
+      const firstPage = Math.floor(positionBytes / pageBytes);
+      const pageCount = Math.ceil((positionBytes + sizeBytes) / pageBytes) - firstPage;
+      // On overlayfs, cachestat finds no page, because they belong to the underlying file. A mapping is of that file.
+      return counts[0] === 0n
+        ? isResident(file, firstPage, pageCount)
+        : Number(counts[0]) >= pageCount;
     },
     // A transfer to /dev/null copies nothing, and unlike posix_fadvise it waits for the disk.
     async load(file, positionBytes, sizeBytes) {
