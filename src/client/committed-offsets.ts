@@ -1,6 +1,7 @@
 /** Fetches the committed offsets of a group. */
 
 import { ErrorCode } from '../protocol/error-codes.ts';
+import type { OffsetFetchResponse } from '../protocol/generated/offset-fetch.ts';
 import { offsetFetch } from './apis.ts';
 import type { Client } from './client.ts';
 import { checkResponse } from './kafka-error.ts';
@@ -43,7 +44,26 @@ export async function sendOffsetFetch(
         }));
   const request = offsetFetchRequest([groupId], topics);
   const response = await client.requestFrom(coordinatorId, offsetFetch, request);
-  const group = response.groups[0] ?? response;
+  return committedOffsetsOf(response.groups[0] ?? response);
+}
+
+/**
+ * Sends one OffsetFetch request for all offsets of many groups (KIP-709), and returns them by group id. A broker before
+ * Kafka 3.0 reports no group.
+ */
+export async function sendOffsetFetches(
+  client: Client,
+  coordinatorId: number,
+  groupIds: readonly string[],
+): Promise<Map<string, CommittedOffsets>> {
+  const request = offsetFetchRequest(groupIds, null);
+  const { groups } = await client.requestFrom(coordinatorId, offsetFetch, request);
+  return new Map(groups.map((group) => [group.groupId, committedOffsetsOf(group)]));
+}
+
+function committedOffsetsOf(
+  group: OffsetFetchResponse | OffsetFetchResponse['groups'][number],
+): CommittedOffsets {
   let { errorCode } = group;
   const offsets: CommittedOffset[] = [];
   for (const { name: topic, partitions: ofTopic } of group.topics) {

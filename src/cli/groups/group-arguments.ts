@@ -2,6 +2,7 @@
 
 import { UserError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
+import type { ListedGroup } from '../../client/admin/groups.ts';
 
 export type GroupSelection = {
   readonly group?: readonly string[] | undefined;
@@ -13,14 +14,24 @@ export async function selectGroups(
   named: readonly string[],
   options: GroupSelection,
 ): Promise<string[]> {
+  return (await selectListedGroups(admin, named, options)).groupIds;
+}
+
+/** Like `selectGroups`, and also returns the listing that `--all-groups` needs. */
+export async function selectListedGroups(
+  admin: Admin,
+  named: readonly string[],
+  options: GroupSelection,
+): Promise<{ groupIds: string[]; listed: ListedGroup[] }> {
   const groupIds = new Set([...named, ...(options.group ?? [])]);
   if (options.allGroups === true) {
     if (groupIds.size > 0)
       throw new UserError('specify either group ids or --all-groups, not both');
-    return (await admin.groups.list()).map(({ groupId }) => groupId);
+    const listed = await admin.groups.list();
+    return { groupIds: listed.map(({ groupId }) => groupId), listed };
   }
   if (groupIds.size === 0) throw new UserError('specify a group id or --all-groups');
-  return [...groupIds];
+  return { groupIds: [...groupIds], listed: [] };
 }
 
 /** Parses `orders`, `orders:2` or `orders:0,1`. `partitions` is null if the text names only the topic. */

@@ -8,8 +8,15 @@ import type {
   TopicPartitions,
 } from '../../client/admin/group-description.ts';
 import { fromShareGroup } from '../../client/admin/group-description.ts';
+import { ListedGroups } from '../../client/admin/listed-groups.ts';
+import type { PartitionOffset } from '../../client/admin/offsets.ts';
 import type { ShareOffset } from '../../client/admin/share-groups.ts';
 import { countRecords } from '../../client/consumer/record-counts.ts';
+import {
+  compareTopicPartitions,
+  groupByTopic,
+  topicPartitionKey,
+} from '../../client/partition-offsets.ts';
 import { MissingGroupError } from '../name-suggestions.ts';
 import {
   type Cell,
@@ -20,7 +27,7 @@ import {
   printNote,
   printTable,
 } from '../output.ts';
-import { type GroupSelection, selectGroups } from './group-arguments.ts';
+import { type GroupSelection, selectListedGroups } from './group-arguments.ts';
 import { printStreamsMembers, streamsMemberJson } from './streams-members.ts';
 
 type DescribeOptions = OutputOptions &
@@ -31,15 +38,15 @@ type DescribeOptions = OutputOptions &
     readonly verbose?: boolean | undefined;
   };
 
-/** The lag of a partition for which the group has a committed offset, or which is assigned to one of its members. */
-type PartitionLag = {
+/** A partition for which the group has a committed offset, or which is assigned to one of its members. */
+type Position = {
   readonly topic: string;
   readonly partition: number;
   readonly committedOffset: number | null;
-  readonly endOffset: number | null;
-  readonly lag: number | null;
   readonly member: DescribedMember | null;
 };
+
+type PartitionLag = Position & { readonly endOffset: number | null; readonly lag: number | null };
 
 type Described = {
   readonly group: DescribedGroup;
@@ -53,21 +60,27 @@ export async function describeGroup(
   named: readonly string[],
   options: DescribeOptions,
 ): Promise<void> {
-  const described: Described[] = [];
-  for (const groupId of await selectGroups(admin, named, options)) {
-    const shareGroup = await admin.shareGroups.find(groupId);
-    if (shareGroup !== null) {
-      const shareOffsets = await admin.shareGroups.offsets(groupId);
-      described.push({ group: fromShareGroup(shareGroup), lags: [], shareOffsets });
+  const { groupIds, listed } = await selectListedGroups(admin, named, options);
+  const groups = new ListedGroups(admin, listed);
+  const found: (Omit<Described, 'lags'> & { readonly positions: readonly Position[] })[] = [];
+  for (const groupId of groupIds) {
+    const group = (await groups.find(groupId)) ?? (await describeAlone(admin, groupId));
+    if (group.type === 'share') {
+      found.push({ group, positions: [], shareOffsets: await groups.shareOffsets(groupId) });
       continue;
     }
-    const group = await admin.groups.describeConsumerOrStreams(groupId);
-    const lags = await fetchLags(admin, group);
-    if (group.state === 'Dead' && lags.length === 0) {
-      throw new MissingGroupError(groupId);
-    }
-    described.push({ group, lags, shareOffsets: null });
+    const positions = positionsOf(group, await groups.offsets(groupId));
+    if (group.state === 'Dead' && positions.length === 0) throw new MissingGroupError(groupId);
+    found.push({ group, positions, shareOffsets: null });
   }
+  const ends = await fetchEnds(
+    admin,
+    found.flatMap((it) => it.positions),
+  );
+  const described = found.map(({ positions, ...it }) => ({
+    ...it,
+    lags: positions.map((one) => lagOf(one, ends)),
+  }));
   if (options.json) printJson(described.map(groupJson));
   else {
     for (const one of described) printGroup(one, options);
@@ -90,34 +103,52 @@ async function noteMarkers({ client }: Admin, described: readonly Described[]): 
   }
 }
 
-async function fetchLags(admin: Admin, group: DescribedGroup): Promise<PartitionLag[]> {
-  const committed = await admin.groups.offsetsByTopic(group.groupId);
-  const readerOf: Map<string, Map<number, DescribedMember | null>> = new Map();
-  const note = (topic: string, partition: number, member: DescribedMember | null): void => {
-    const readers = readerOf.get(topic) ?? new Map<number, DescribedMember | null>();
-    readers.set(partition, member);
-    readerOf.set(topic, readers);
-  };
-  for (const [topic, offsets] of committed) {
-    for (const partition of offsets.keys()) note(topic, partition, null);
+async function describeAlone(admin: Admin, groupId: string): Promise<DescribedGroup> {
+  const shareGroup = await admin.shareGroups.find(groupId);
+  return shareGroup === null
+    ? admin.groups.describeConsumerOrStreams(groupId)
+    : fromShareGroup(shareGroup);
+}
+
+function positionsOf(group: DescribedGroup, committed: readonly PartitionOffset[]): Position[] {
+  const positions = new Map<string, Position>();
+  for (const { topic, partition, offset } of committed) {
+    const position = { topic, partition, committedOffset: offset, member: null };
+    positions.set(topicPartitionKey(position), position);
   }
   for (const member of group.members) {
     for (const { topic, partitions } of member.assignment) {
-      for (const partition of partitions) note(topic, partition, member);
+      for (const partition of partitions) {
+        const key = topicPartitionKey({ topic, partition });
+        const committedOffset = positions.get(key)?.committedOffset ?? null;
+        positions.set(key, { topic, partition, committedOffset, member });
+      }
     }
   }
-  const lags: PartitionLag[] = [];
-  for (const [topic, readers] of [...readerOf].sort(([a], [b]) => (a < b ? -1 : 1))) {
-    const ends = await admin.offsets.endsOfTopic(topic, [...readers.keys()]);
-    for (const [partition, member] of [...readers].sort(([a], [b]) => a - b)) {
-      const committedOffset = committed.get(topic)?.get(partition) ?? null;
-      const endOffset = ends.get(partition) ?? null;
-      const isKnown = committedOffset !== null && endOffset !== null;
-      const lag = isKnown ? Math.max(endOffset - committedOffset, 0) : null;
-      lags.push({ topic, partition, committedOffset, endOffset, lag, member });
-    }
+  return [...positions.values()].sort(compareTopicPartitions);
+}
+
+/** A topic whose lookup has failed is asked for again alone, which waits for its leaders and throws any error. */
+async function fetchEnds(
+  admin: Admin,
+  positions: readonly Position[],
+): Promise<Map<string, number>> {
+  const ends = await admin.offsets.ends(positions);
+  const failed = positions.filter((it) => !ends.has(topicPartitionKey(it)));
+  for (const [topic, ofTopic] of groupByTopic(failed)) {
+    const partitions = ofTopic.map((it) => it.partition);
+    for (const [partition, end] of await admin.offsets.endsOfTopic(topic, partitions))
+      ends.set(topicPartitionKey({ topic, partition }), end);
   }
-  return lags;
+  return ends;
+}
+
+function lagOf(position: Position, ends: ReadonlyMap<string, number>): PartitionLag {
+  const { topic, partition, committedOffset, member } = position;
+  const endOffset = ends.get(topicPartitionKey(position)) ?? null;
+  const isKnown = committedOffset !== null && endOffset !== null;
+  const lag = isKnown ? Math.max(endOffset - committedOffset, 0) : null;
+  return { topic, partition, committedOffset, endOffset, lag, member };
 }
 
 function groupJson({ group, lags, shareOffsets }: Described): object {

@@ -10,13 +10,14 @@ import {
   listGroups,
 } from '../../protocol/generated/list-groups.ts';
 import { offsetDelete } from '../../protocol/generated/offset-delete.ts';
-import { offsetFetch } from '../apis.ts';
+import { shareGroupDescribe } from '../../protocol/generated/share-group-describe.ts';
+import { streamsGroupDescribe } from '../../protocol/generated/streams-group-describe.ts';
 import type { Client } from '../client.ts';
 import { commitOffsets, type NewOffset } from '../commit-offsets.ts';
-import { type CommittedOffset, sendOffsetFetch } from '../committed-offsets.ts';
-import { checkResponse, LostBrokerError, RefusedError } from '../kafka-error.ts';
+import { type CommittedOffset, sendOffsetFetch, sendOffsetFetches } from '../committed-offsets.ts';
+import { checkResponse, LostBrokerError } from '../kafka-error.ts';
 import type { TopicPartition } from '../partition-offsets.ts';
-import { leaveGroupRequest, offsetFetchRequest } from '../request-builders.ts';
+import { leaveGroupRequest } from '../request-builders.ts';
 import { retry } from '../retries.ts';
 import {
   type DescribedGroup,
@@ -24,6 +25,7 @@ import {
   fromConsumerGroup,
   fromShareGroup,
   fromStreamsGroup,
+  type GroupType,
   type TopicPartitions,
 } from './group-description.ts';
 import type { Offsets, PartitionOffset } from './offsets.ts';
@@ -173,59 +175,65 @@ export class GroupAdmin {
     groupIds: readonly string[],
   ): Promise<Map<string, PartitionOffset[]>> {
     if (groupIds.length === 0) return new Map();
-    const request = offsetFetchRequest(groupIds, null);
-    const { groups } = await this.client.requestFrom(coordinatorId, offsetFetch, request);
+    const groups = await sendOffsetFetches(this.client, coordinatorId, groupIds);
     return new Map(
-      groups.map(({ groupId, errorCode, topics }) => {
+      Array.from(groups, ([groupId, { errorCode, offsets }]) => {
         if (!isGroupHidden(errorCode)) {
           checkResponse(`offsets of group ${groupId}`, errorCode, null);
         }
-        const offsets = topics.flatMap(({ name: topic, partitions }) =>
-          partitions.map(({ partitionIndex: partition, committedOffset: offset }) => {
-            return { topic, partition, offset };
-          }),
-        );
-        return [groupId, offsets.filter(({ offset }) => offset >= 0)];
+        return [groupId, offsets];
       }),
     );
   }
 
-  /**
-   * Returns the partitions that are assigned to the members of many groups of one coordinator, by group id. Classic and
-   * consumer groups need one request for each type.
-   */
+  /** Describes many groups of one coordinator, with one request for each type. Omits a group that is missing or fails. */
+  async describeMany(
+    coordinatorId: number,
+    listed: readonly ListedGroup[],
+  ): Promise<DescribedGroup[]> {
+    const ask = async <Group extends { readonly errorCode: number }>(
+      type: GroupType,
+      send: (groupIds: string[]) => Promise<{ readonly groups: readonly Group[] }>,
+    ): Promise<(Group & { readonly coordinatorId: number })[]> => {
+      // Brokers before Kafka 3.8 report no type.
+      const ofType = listed.filter((it) => (it.groupType.toLowerCase() || 'classic') === type);
+      if (ofType.length === 0) return [];
+      const { groups } = await send(ofType.map((it) => it.groupId));
+      return groups
+        .filter((it) => it.errorCode === ErrorCode.NONE)
+        .map((it) => ({ ...it, coordinatorId }));
+    };
+    const { client } = this;
+    const common = { includeAuthorizedOperations: false, includeTopologyDescription: false };
+    const classic = await ask('classic', (groups) =>
+      client.requestFrom(coordinatorId, describeGroups, { groups, ...common }),
+    );
+    const consumer = await ask('consumer', (groupIds) =>
+      client.requestFrom(coordinatorId, consumerGroupDescribe, { groupIds, ...common }),
+    );
+    const share = await ask('share', (groupIds) =>
+      client.requestFrom(coordinatorId, shareGroupDescribe, { groupIds, ...common }),
+    );
+    const streams = await ask('streams', (groupIds) =>
+      client.requestFrom(coordinatorId, streamsGroupDescribe, { groupIds, ...common }),
+    );
+    const partitionsOf = await this.streamsGroups.taskPartitionsOfMany(streams);
+    return [
+      ...classic.map((it) => fromClassicGroup(it, coordinatorId)),
+      ...consumer.map((it) => fromConsumerGroup(it, coordinatorId)),
+      ...share.map(fromShareGroup),
+      ...streams.map((it, at) => fromStreamsGroup(it, partitionsOf[at]!)),
+    ].filter(({ state }) => state !== 'Dead');
+  }
+
+  /** Returns the partitions that are assigned to the members of many groups of one coordinator, by group id. */
   async assignmentsOfMany(
     coordinatorId: number,
     listed: readonly ListedGroup[],
   ): Promise<Map<string, TopicPartition[]>> {
-    // Brokers before Kafka 3.8 report no type.
-    const idsOf = (...types: string[]): string[] =>
-      listed.filter((it) => types.includes(it.groupType.toLowerCase())).map((it) => it.groupId);
-    const [classicIds, groupIds] = [idsOf('classic', ''), idsOf('consumer')];
-    const described: DescribedGroup[] = [];
-    if (classicIds.length > 0) {
-      const request = { groups: classicIds, includeAuthorizedOperations: false };
-      const { groups } = await this.client.requestFrom(coordinatorId, describeGroups, request);
-      const consumers = groups.filter(({ protocolType }) => protocolType === 'consumer');
-      described.push(...consumers.map((it) => fromClassicGroup(it, coordinatorId)));
-    }
-    if (groupIds.length > 0) {
-      const request = { groupIds, includeAuthorizedOperations: false };
-      const { groups } = await this.client.requestFrom(
-        coordinatorId,
-        consumerGroupDescribe,
-        request,
-      );
-      described.push(...groups.map((it) => fromConsumerGroup(it, coordinatorId)));
-    }
-    for (const groupId of idsOf('share', 'streams')) {
-      await this.describe(groupId).then(
-        (it) => described.push(it),
-        (error) => {
-          if (!(error instanceof RefusedError)) throw error;
-        },
-      );
-    }
+    const described = (await this.describeMany(coordinatorId, listed)).filter(
+      ({ type, protocolType }) => type !== 'classic' || protocolType === 'consumer',
+    );
     const partitionsOf = ({ members }: DescribedGroup): TopicPartition[] =>
       members
         .flatMap((it) => it.assignment)

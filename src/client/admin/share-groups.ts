@@ -76,17 +76,26 @@ export class ShareGroupAdmin {
     if (group.errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return [];
     checkResponse(`offsets of group ${groupId}`, group.errorCode, group.errorMessage);
     checkPartitions(group.topics);
-    return offsetsOf(group).sort(compareTopicPartitions);
+    return offsetsOf(group);
   }
 
-  /** Returns the offsets of many groups of one coordinator, by group id, with one request. Ignores errors. */
+  /**
+   * Returns the offsets of many groups of one coordinator, by group id, with one request. Ignores errors, unless
+   * `omitsFailed` leaves such groups out.
+   */
   async offsetsOfMany(
     coordinatorId: number,
     groupIds: readonly string[],
+    omitsFailed: boolean = false,
   ): Promise<Map<string, ShareOffset[]>> {
     if (groupIds.length === 0) return new Map();
     const groups = await this.describeOffsets(coordinatorId, groupIds);
-    return new Map(groups.map((group) => [group.groupId, offsetsOf(group)]));
+    const hasFailed = (group: GroupOffsets): boolean =>
+      [group, ...group.topics.flatMap((it) => it.partitions)].some(
+        (it) => it.errorCode !== ErrorCode.NONE,
+      );
+    const kept = omitsFailed ? groups.filter((it) => !hasFailed(it)) : groups;
+    return new Map(kept.map((group) => [group.groupId, offsetsOf(group)]));
   }
 
   private async describeOffsets(
@@ -157,17 +166,19 @@ function checkPartitions(topics: readonly TopicResults[]): void {
 }
 
 function offsetsOf({ topics }: GroupOffsets): ShareOffset[] {
-  return topics.flatMap(({ topicName: topic, partitions }) =>
-    partitions.map(({ partitionIndex: partition, startOffset, leaderEpoch, lag }) => {
-      const ifKnown = (value: number): number | null =>
-        startOffset >= 0 && value >= 0 ? value : null;
-      return {
-        topic,
-        partition,
-        startOffset: ifKnown(startOffset),
-        leaderEpoch: ifKnown(leaderEpoch),
-        lag: ifKnown(lag),
-      };
-    }),
-  );
+  return topics
+    .flatMap(({ topicName: topic, partitions }) =>
+      partitions.map(({ partitionIndex: partition, startOffset, leaderEpoch, lag }) => {
+        const ifKnown = (value: number): number | null =>
+          startOffset >= 0 && value >= 0 ? value : null;
+        return {
+          topic,
+          partition,
+          startOffset: ifKnown(startOffset),
+          leaderEpoch: ifKnown(leaderEpoch),
+          lag: ifKnown(lag),
+        };
+      }),
+    )
+    .sort(compareTopicPartitions);
 }

@@ -64,19 +64,29 @@ export class StreamsGroupAdmin {
    * topic may have fewer partitions than there are tasks.
    */
   async taskPartitions(group: StreamsGroup): Promise<TaskPartitions> {
-    const subtopologies = subtopologiesOf(group);
-    const { topics } = await this.client.fetchMetadata([
-      ...new Set(subtopologies.flatMap(sourcesOf)),
-    ]);
+    return (await this.taskPartitionsOfMany([group]))[0]!;
+  }
+
+  /** Like `taskPartitions`, with one request for all groups. */
+  async taskPartitionsOfMany(groups: readonly StreamsGroup[]): Promise<TaskPartitions[]> {
+    if (groups.length === 0) return [];
+    const sources = new Set(groups.flatMap(subtopologiesOf).flatMap(sourcesOf));
+    const { topics } = await this.client.fetchMetadata([...sources]);
     const countByTopic = new Map(topics.map(({ name, partitions }) => [name, partitions.length]));
-    const sourcesById = new Map(subtopologies.map((it) => [it.subtopologyId, sourcesOf(it)]));
-    return ({ activeTasks }) =>
-      activeTasks.flatMap(({ subtopologyId, partitions }) =>
-        (sourcesById.get(subtopologyId) ?? []).map((topic) => ({
-          topic,
-          partitions: partitions.filter((partition) => partition < (countByTopic.get(topic) ?? 0)),
-        })),
+    return groups.map((group) => {
+      const sourcesById = new Map(
+        subtopologiesOf(group).map((it) => [it.subtopologyId, sourcesOf(it)]),
       );
+      return ({ activeTasks }) =>
+        activeTasks.flatMap(({ subtopologyId, partitions }) =>
+          (sourcesById.get(subtopologyId) ?? []).map((topic) => ({
+            topic,
+            partitions: partitions.filter(
+              (partition) => partition < (countByTopic.get(topic) ?? 0),
+            ),
+          })),
+        );
+    });
   }
 }
 

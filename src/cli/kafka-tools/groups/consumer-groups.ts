@@ -127,10 +127,11 @@ function checkReset(options: ToolOptions): void {
 
 async function runAction(admin: Admin, options: ToolOptions): Promise<void> {
   if (options.has('list')) return listGroups(admin, options);
+  const listed = options.has('all-groups') ? await findGroups(admin, [], []) : [];
   const groupIds = options.has('all-groups')
-    ? (await findGroups(admin, [], [])).map(({ groupId }) => groupId)
+    ? listed.map(({ groupId }) => groupId)
     : [...new Set(options.all('group'))];
-  if (options.has('describe')) return describeGroups(admin, groupIds.sort(), options);
+  if (options.has('describe')) return describeGroups(admin, groupIds.sort(), listed, options);
   if (options.has('delete')) return deleteGroups(admin, groupIds);
   if (options.has('delete-offsets')) {
     return deleteGroupOffsets(admin, options.find('group')!, options.all('topic'));

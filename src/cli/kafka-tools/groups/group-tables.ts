@@ -6,6 +6,9 @@ import type {
   DescribedMember,
   TopicPartitions,
 } from '../../../client/admin/group-description.ts';
+import type { ListedGroup } from '../../../client/admin/groups.ts';
+import { ListedGroups } from '../../../client/admin/listed-groups.ts';
+import type { CommittedOffset } from '../../../client/committed-offsets.ts';
 import { flatten } from '../../../client/group/consumer-protocol.ts';
 import {
   compareTopicPartitions,
@@ -22,20 +25,31 @@ const REBALANCING = ['PreparingRebalance', 'CompletingRebalance', 'Assigning', '
 export async function describeGroups(
   admin: Admin,
   groupIds: readonly string[],
+  listed: readonly ListedGroup[],
   options: ToolOptions,
 ): Promise<void> {
   const isVerbose = options.has('verbose');
+  const listing = new ListedGroups(admin, listed);
   // A missing group fails the command before anything is printed.
   const groups: DescribedGroup[] = [];
   for (const groupId of groupIds) {
-    const group = await admin.groups.describeConsumerOrStreams(groupId);
+    const group =
+      (await listing.find(groupId)) ?? (await admin.groups.describeConsumerOrStreams(groupId));
     if (group.state === 'Dead' || group.streams !== undefined) throw groupNotFound(groupId);
     groups.push(group);
   }
-  for (const group of groups) {
-    if (options.has('members')) printMembers(group, isVerbose);
-    else if (options.has('state')) await printState(admin, group, isVerbose);
-    else await printOffsets(admin, group, isVerbose);
+  if (options.has('members')) for (const group of groups) printMembers(group, isVerbose);
+  else if (options.has('state')) {
+    const addresses = new Map<number, string>();
+    for (const id of new Set(groups.map((it) => it.coordinatorId)))
+      addresses.set(id, await brokerAddress(admin, id));
+    for (const group of groups) printState(group, addresses.get(group.coordinatorId)!, isVerbose);
+  } else {
+    const tables: OffsetRow[][] = [];
+    for (const group of groups)
+      tables.push(offsetRows(group, await listing.offsets(group.groupId)));
+    const ends = await admin.offsets.ends(tables.flat());
+    for (const [at, group] of groups.entries()) printOffsets(group, tables[at]!, ends, isVerbose);
   }
 }
 
@@ -48,32 +62,36 @@ function noteState({ groupId, state }: DescribedGroup, rowCount: number): boolea
   return rowCount > 0;
 }
 
-type OffsetRow = TopicPartition & { readonly member: DescribedMember | null };
+type OffsetRow = TopicPartition & {
+  readonly member: DescribedMember | null;
+  readonly committed: CommittedOffset | undefined;
+};
 
-async function printOffsets(
-  admin: Admin,
-  group: DescribedGroup,
-  isVerbose: boolean,
-): Promise<void> {
-  const committed = new Map(
-    (await admin.groups.offsets(group.groupId)).map((one) => [topicPartitionKey(one), one]),
-  );
+function offsetRows(group: DescribedGroup, offsets: readonly CommittedOffset[]): OffsetRow[] {
+  const committed = new Map(offsets.map((one) => [topicPartitionKey(one), one]));
   const assigned: OffsetRow[] = [...group.members]
     .sort((a, b) => partitionCount(b.assignment) - partitionCount(a.assignment))
     .flatMap((member) =>
       flatten(member.assignment)
         .sort(compareTopicPartitions)
-        .map((place) => ({ ...place, member })),
+        .map((place) => ({ ...place, member, committed: committed.get(topicPartitionKey(place)) })),
     );
   const places = new Set(assigned.map(topicPartitionKey));
   const unassigned = [...committed.values()]
     .filter((one) => !places.has(topicPartitionKey(one)))
     .sort(compareTopicPartitions);
-  const rows = [...assigned, ...unassigned.map((place) => ({ ...place, member: null }))];
+  return [...assigned, ...unassigned.map((one) => ({ ...one, member: null, committed: one }))];
+}
+
+function printOffsets(
+  group: DescribedGroup,
+  rows: readonly OffsetRow[],
+  ends: ReadonlyMap<string, number>,
+  isVerbose: boolean,
+): void {
   if (!noteState(group, rows.length)) return;
-  const ends = await admin.offsets.ends(rows);
   const cells = rows.map((row): Cell[] => {
-    const one = committed.get(topicPartitionKey(row));
+    const one = row.committed;
     const end = ends.get(topicPartitionKey(row)) ?? null;
     const epoch = one === undefined || one.leaderEpoch < 0 ? null : one.leaderEpoch;
     return [
@@ -126,10 +144,9 @@ function printMembers(group: DescribedGroup, isVerbose: boolean): void {
   printTable(widths, [headings, ...rows]);
 }
 
-async function printState(admin: Admin, group: DescribedGroup, isVerbose: boolean): Promise<void> {
+function printState(group: DescribedGroup, address: string, isVerbose: boolean): void {
   if (!noteState(group, 1)) return;
   const { coordinatorId: id, assignor, state, members } = group;
-  const address = await brokerAddress(admin, id);
   const epochs = isVerbose ? [group.groupEpoch, group.assignmentEpoch] : [];
   printTable(
     [15, 25, 20, 20, ...(isVerbose ? [15, 25] : []), null],
