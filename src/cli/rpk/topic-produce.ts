@@ -6,7 +6,7 @@ import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import type { AcknowledgedBatch, ProducerRecord } from '../../client/producer/producer-types.ts';
 import { findCompressionType } from '../../protocol/compression/compression.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import { decodeBatch } from '../../protocol/records/decode-batch.ts';
+import { RecordCursor } from '../../protocol/records/record-cursor.ts';
 import { printNote } from '../output.ts';
 import { openProducer, parseAcks } from '../records/produce.ts';
 import { produceInput } from '../records/produce-input.ts';
@@ -62,7 +62,7 @@ function lineParser(
   return (line) => {
     const end = separator === null ? 0 : line.indexOf(separator);
     if (end < 0) throw new UserError('the key separator of --format is missing');
-    const value = line.subarray(end + (separator?.length ?? 0));
+    const value = separator === null ? line : line.subarray(end + separator.length);
     return {
       key: separator === null ? fixedKey : line.subarray(0, end),
       value: value.length === 0 && options['tombstone'] ? null : value,
@@ -73,18 +73,43 @@ function lineParser(
   };
 }
 
+/** The record at a cursor. Most formats print neither its key nor its value, so these are read on demand. */
+class CursorRecord {
+  readonly topic: string;
+  readonly partition: number;
+  offset = 0;
+  timestamp = 0;
+  private readonly cursor: RecordCursor;
+
+  constructor(cursor: RecordCursor, topic: string, partition: number) {
+    this.cursor = cursor;
+    this.topic = topic;
+    this.partition = partition;
+  }
+
+  get key(): Buffer | null {
+    return this.cursor.key();
+  }
+
+  get value(): Buffer | null {
+    return this.cursor.value();
+  }
+}
+
 /** Decodes the batch again, which costs less than to keep each record until its acknowledgement. */
 function printBatch(
   topic: string,
   { partition, baseOffset, logAppendTimeMs, bytes }: AcknowledgedBatch,
   format: (record: FetchedRecord) => ByteText,
 ): void {
+  const cursor = new RecordCursor();
+  cursor.reset(bytes, 0);
+  const record = new CursorRecord(cursor, topic, partition);
   let text = '';
-  for (const record of decodeBatch(bytes).records) {
-    const { key, value } = record;
-    const offset = baseOffset < 0 ? -1 : baseOffset + record.offset;
-    const timestamp = logAppendTimeMs < 0 ? record.timestamp : logAppendTimeMs;
-    text += format({ topic, partition, offset, timestamp, key, value } as FetchedRecord);
+  while (cursor.next()) {
+    record.offset = baseOffset < 0 ? -1 : baseOffset + cursor.offset;
+    record.timestamp = logAppendTimeMs < 0 ? cursor.timestamp : logAppendTimeMs;
+    text += format(record as unknown as FetchedRecord);
   }
   if (text !== '') process.stdout.write(Buffer.from(text, 'latin1'));
 }
