@@ -31,8 +31,9 @@ export async function produceInput(
   const splitter = new LineSplitter();
   const progress = new Progress(process.stdin.isTTY === true);
   let lineCount = 0;
+  let hasCarriageReturns = false;
   const addLines = async (lines: readonly Buffer[]): Promise<void> => {
-    for (const line of isJson ? lines.flatMap(splitAtCarriageReturns) : lines) {
+    for (const line of hasCarriageReturns ? lines.flatMap(splitAtCarriageReturns) : lines) {
       lineCount++;
       try {
         const parsed = parse(line, lineCount);
@@ -47,6 +48,7 @@ export async function produceInput(
   };
   try {
     for await (const chunk of process.stdin as AsyncIterable<Buffer>) {
+      hasCarriageReturns ||= isJson && chunk.includes('\r');
       await addLines(splitter.push(chunk));
       if (chunk.length < FLUSH_BELOW_BYTES) await producer.flush();
       progress.update(() => `${lineCount} lines`);

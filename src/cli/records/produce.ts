@@ -302,16 +302,18 @@ function lineParser(options: ProduceOptions, encodedParts: readonly string[] = [
   const now = (): number => options.timestamp ?? Date.now();
   if (options.jsonInput === true) {
     const warned = new Set<string>();
+    const { encoding, isEncodingGiven } = options;
+    let currentLine = 0;
+    const warn = (warning: string): void => {
+      if (warned.has(warning)) return;
+      warned.add(warning);
+      printNote(
+        `odradek: warning: ${currentLine > 0 ? `from line ${currentLine} on, ` : ''}${warning}`,
+      );
+    };
     return (line, lineNumber) => {
+      currentLine = lineNumber;
       const defaults = { key: common.key, timestampMs: now() };
-      const warn = (warning: string | null): void => {
-        if (warning === null || warned.has(warning)) return;
-        warned.add(warning);
-        printNote(
-          `odradek: warning: ${lineNumber > 0 ? `from line ${lineNumber} on, ` : ''}${warning}`,
-        );
-      };
-      const { encoding, isEncodingGiven } = options;
       const record = parseRecordJson(line, encoding, defaults, { isEncodingGiven, warn });
       if (record === null) return null;
       if (record.transaction === 'aborted') {
@@ -320,9 +322,12 @@ function lineParser(options: ProduceOptions, encodedParts: readonly string[] = [
       }
       checkImport(record, encodedParts);
       return {
-        ...record,
+        key: record.key,
+        value: record.value,
+        headers:
+          common.headers.length === 0 ? record.headers : [...record.headers, ...common.headers],
+        timestampMs: record.timestampMs,
         partition: options.repartition === true ? null : (common.partition ?? record.partition),
-        headers: [...record.headers, ...common.headers],
       };
     };
   }

@@ -5,7 +5,8 @@
 import { isUtf8 } from 'node:buffer';
 import { inBatches } from '../../base/collections/batches.ts';
 import { isObject } from '../../base/json/is-object.ts';
-import { jsonMembers } from '../../base/json/json-members.ts';
+import { type JsonMember, jsonMembers, jsonString } from '../../base/json/json-members.ts';
+import { shallowMembers } from '../../base/json/shallow-members.ts';
 import { excerpt } from '../../base/text/excerpt.ts';
 import { hasImpossibleDate } from '../../base/text/iso-instant.ts';
 import { hasLoneSurrogate } from '../../base/text/lone-surrogate.ts';
@@ -22,6 +23,8 @@ const FIELDS = [
   // These describe where a consumed record came from, and are ignored.
   ...['topic', 'offset', 'deliverycount'],
 ];
+/** The fields by their usual spellings, which then need no normalization. */
+const USUAL_FIELDS: ReadonlyMap<string, string> = new Map(FIELDS.map((it) => [it, it]));
 /** The fields that a line of kcat has besides, and what they stand for. */
 const KCAT_FIELDS: ReadonlyMap<string, string> = new Map([
   ['payload', 'value'],
@@ -101,12 +104,12 @@ function formatOf(
   const encoding = isEncodingGiven ? fallback : stated;
   if (encoding !== stated)
     warn(`--encoding ${encoding} overrides the export's encoding, ${stated}`);
-  const hex = new Set(partsOf(fields, 'hex'));
+  const hex = partsOf(fields, 'hex');
   return {
     isKcat,
     warn,
     names: fallback === 'latin1' ? 'latin1' : 'utf8',
-    encodingOf: (part) => (hex.has(part) ? 'hex' : encoding),
+    encodingOf: (part) => (hex.includes(part) ? 'hex' : encoding),
   };
 }
 
@@ -116,14 +119,16 @@ function choiceOf<const Choice extends string>(
   choices: readonly Choice[],
 ): Choice | null {
   const json = fields.get(name) ?? 'null';
-  const choice = choices.find((it) => json === `"${it}"`) ?? null;
-  if (choice !== null || json === 'null') return choice;
+  if (json === 'null') return null;
+  const choice = choices.find((it) => json === `"${it}"`);
+  if (choice !== undefined) return choice;
   throw new UserError(`${name} must be one of ${choices.join(', ')}, got ${excerpt(json)}`);
 }
 
 function partsOf(fields: Fields, name: string): string[] {
   const json = fields.get(name) ?? 'null';
-  const parts: unknown = json === 'null' ? [] : JSON.parse(json);
+  if (json === 'null') return [];
+  const parts: unknown = JSON.parse(json);
   const isPart = (it: unknown): boolean =>
     typeof it === 'string' && /^(?:key$|value$|headers\.)/.test(it);
   if (Array.isArray(parts) && parts.every(isPart)) return parts;
@@ -139,9 +144,10 @@ function partOf(
   encoding: StringEncoding,
   { warn }: LineFormat,
 ): Buffer | null | undefined {
-  const [json, exact = 'null'] = [fields.get(name), fields.get(`${name}base64`)];
+  const json = fields.get(name);
+  const exact = fields.get(name === 'key' ? 'keybase64' : 'valuebase64');
   const shown = json === undefined ? undefined : bytesOf(json, encoding);
-  if (exact === 'null' && (json !== undefined || !fields.has(`${name}base64`))) return shown;
+  if (exact === undefined || (exact === 'null' && json !== undefined)) return shown;
   if (!exact.startsWith('"'))
     throw new UserError(`${name}Base64 must be a string, got ${excerpt(exact)}`);
   const bytes = bytesOf(exact, 'base64')!;
@@ -150,7 +156,7 @@ function partOf(
   return shown;
 }
 
-function readFields(json: string): { fields: Fields; isKcat: boolean } {
+function checkedMembers(json: string): JsonMember[] {
   let value: unknown;
   try {
     value = JSON.parse(json);
@@ -165,12 +171,18 @@ function readFields(json: string): { fields: Fields; isKcat: boolean } {
   if (!isObject(value)) {
     throw new UserError(`expected an object with value, key, headers: ${excerpt(json)}`);
   }
-  const isKcat = 'payload' in value && 'offset' in value;
+  return jsonMembers(json);
+}
+
+function readFields(json: string): { fields: Fields; isKcat: boolean } {
+  const members = shallowMembers(json) ?? checkedMembers(json);
+  const isKcat =
+    members.some((it) => it.name === 'payload') && members.some((it) => it.name === 'offset');
   const fields = new Map<string, string>();
-  for (const { name, text } of jsonMembers(json)) {
+  for (const { name, text } of members) {
     const ofKcat = isKcat ? KCAT_FIELDS.get(name) : undefined;
-    const field = ofKcat ?? name.trim().toLowerCase();
-    if (ofKcat === undefined && !FIELDS.includes(field)) {
+    const field = ofKcat ?? USUAL_FIELDS.get(name) ?? USUAL_FIELDS.get(name.trim().toLowerCase());
+    if (field === undefined) {
       const known = FIELDS.slice(0, 5).join(', ');
       throw new UserError(
         `unknown field ${name}: expected one of ${known} (omit --json-input to produce each line unchanged)`,
@@ -189,7 +201,7 @@ function readFields(json: string): { fields: Fields; isKcat: boolean } {
 function bytesOf(json: string, encoding: StringEncoding): Buffer | null {
   if (json === 'null') return null;
   if (!json.startsWith('"')) return Buffer.from(json, encoding === 'latin1' ? 'latin1' : 'utf8');
-  const text = encodable(JSON.parse(json));
+  const text = encodable(jsonString(json));
   if (encoding !== 'latin1') return decodeText(text, encoding);
   if (/[\u0100-\uffff]/.test(text)) throw new UserError('invalid UTF-8: JSON input must be UTF-8');
   return Buffer.from(text, 'latin1');
