@@ -14,10 +14,12 @@ function numberFormat(option: string, decimalMark: string, groupMark: string): C
   const pattern = new RegExp(
     `^([-−]?)(?=[${decimalMark}]?\\d)(${whole})?(?:[${decimalMark}](\\d+))?([eE][+-]?\\d{1,3})?$`,
   );
+  const standard = decimalMark === '.' ? /^-?(?:0|[1-9]\d*)(?:\.\d+)?$/ : /^-?(?:0|[1-9]\d*)$/;
   return {
     type: 'number',
     option,
     convert(cell) {
+      if (standard.test(cell)) return cell;
       // NFKC turns full-width digits into ASCII, and no-break spaces into spaces.
       const found = pattern.exec(
         /[\u00a0\u202f\uff0c-\uff19]/.test(cell) ? cell.normalize('NFKC') : cell,
@@ -33,6 +35,9 @@ function numberFormat(option: string, decimalMark: string, groupMark: string): C
 
 const MONTHS = 'jan feb mar apr may jun jul aug sep oct nov dec'.split(' ');
 const TIME = '(?<time>[ T]\\d\\d?:\\d\\d(?::\\d\\d(?:\\.\\d+)?)?(?: ?[AP]M)?)?';
+/** Matches most dates in their standard spelling: those whose day is in every year. */
+const STANDARD_DATE =
+  /^\d{4}-(?:(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])|(?:0[13-9]|1[0-2])-(?:29|30))(?:[ T](?:[01]\d|2[0-3]):[0-5]\d(?::[0-5]\d(?:\.\d+)?)?)?$/;
 
 function dateFormat(option: string, ...patterns: readonly string[]): CellFormat {
   const expressions = patterns.map((pattern) => new RegExp(`^${pattern}${TIME}$`, 'i'));
@@ -40,15 +45,13 @@ function dateFormat(option: string, ...patterns: readonly string[]): CellFormat 
     type: 'date',
     option,
     convert(cell) {
-      const parts = expressions.map((it) => it.exec(cell)?.groups).find((it) => it !== undefined);
+      if (STANDARD_DATE.test(cell)) return cell;
+      const parts = expressions.find((it) => it.test(cell))?.exec(cell)?.groups;
       if (parts === undefined) return null;
       const { year, month = '', day = '', time = '' } = parts;
       const monthNumber = Number(month) || MONTHS.indexOf(month.toLowerCase()) + 1;
-      const monthDays = new Date(
-        Date.UTC(2000 + (Number(year) % 400), monthNumber, 0),
-      ).getUTCDate();
-      if (monthNumber < 1 || monthNumber > 12 || Number(day) < 1 || Number(day) > monthDays)
-        return null;
+      if (monthNumber < 1 || monthNumber > 12 || Number(day) < 1) return null;
+      if (Number(day) > 28 && Number(day) > daysInMonth(Number(year), monthNumber)) return null;
       const clock = isoTime(time);
       if (clock === null) return null;
       return `${year}-${String(monthNumber).padStart(2, '0')}-${day.padStart(2, '0')}${clock}`;
@@ -56,8 +59,13 @@ function dateFormat(option: string, ...patterns: readonly string[]): CellFormat 
   };
 }
 
+function daysInMonth(year: number, month: number): number {
+  return new Date(Date.UTC(2000 + (year % 400), month, 0)).getUTCDate();
+}
+
 /** Converts ` 1:05 PM` to ` 13:05`, or returns null for an invalid time. The first character separates it from the date. */
 export function isoTime(time: string): string | null {
+  if (time === '') return '';
   const [, separator, hourText, rest, half] = /^(.)(\d+)(:[\d:.]+) ?([AP]?)M?$/i.exec(time) ?? [];
   if (separator === undefined) return '';
   if (Number(hourText) > (half ? 12 : 23) || /:[6-9]/.test(rest!)) return null;

@@ -3,6 +3,7 @@
  * same JSON type in every record. Where two readings are possible and nothing in the file decides, it throws.
  * With a schema, the type is given, and only the spelling of numbers and dates remains to be determined.
  */
+import { quoteJson } from '../base/json/quote-json.ts';
 import { UserError } from '../base/user-error.ts';
 import type { CellFormat } from './cell-formats.ts';
 import type { DeclaredType } from './schema-formats.ts';
@@ -80,7 +81,7 @@ export class ColumnTypeInference {
       if (value === null) fit.firstMisfit ??= { line, text };
       else {
         fit.count++;
-        if (fit.firstChange === null && value !== text && value !== JSON.stringify(text))
+        if (fit.firstChange === null && value !== text && value !== quoteJson(text))
           fit.firstChange = { line, text };
         if (previous !== null && previous !== value) this.firstAmbiguous ??= { line, text };
         previous = value;

@@ -1,9 +1,20 @@
 /** Converts the cells of one column, once its format is known. */
+import { quoteJson } from '../base/json/quote-json.ts';
 import { UserError } from '../base/user-error.ts';
 import type { FieldType } from '../schema/core/data/value-type.ts';
 import type { CellFormat } from './cell-formats.ts';
 import type { Row } from './csv-file.ts';
 import { TYPE_NAMES } from './schema-formats.ts';
+
+/** Returns the JSON object that has the cells of `columns`. */
+export function objectOf(columns: readonly CsvColumn[], row: Row): string {
+  let members = '';
+  for (const column of columns) {
+    const member = column.member(row);
+    if (member !== null) members += members === '' ? member : `,${member}`;
+  }
+  return `{${members}}`;
+}
 
 export class CsvColumn {
   private readonly at: number;
@@ -44,7 +55,7 @@ export class CsvColumn {
   json(row: Row): string | null {
     const text = this.standardText(row);
     const isQuoted = this.format === null || this.format.type === 'date';
-    return text !== null && isQuoted ? JSON.stringify(text) : text;
+    return text !== null && isQuoted ? quoteJson(text) : text;
   }
 
   /** Returns the cell in its standard spelling, without quotes, or null if it is empty. */

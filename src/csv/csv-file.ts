@@ -1,12 +1,10 @@
 /** Opens a CSV file as spreadsheets save it: checks its text, detects its delimiter, and streams its rows. */
 
 import { createReadStream } from 'node:fs';
-import { Readable } from 'node:stream';
-import type { Options, Parser } from 'csv-parse';
-import { loadPackage } from '../base/load-package.ts';
 import { textChecker } from '../base/text/decode-text.ts';
 import { UserError } from '../base/user-error.ts';
-import { ROW_BYTES_MAX, TextCheck } from './text-check.ts';
+import { splitRows } from './split-rows.ts';
+import { TextCheck } from './text-check.ts';
 
 export type Row = { readonly line: number; readonly cells: readonly string[] };
 
@@ -31,46 +29,45 @@ export async function openCsvFile(
   return { path, charset, delimiter: options.delimiter ?? (await detectDelimiter(path, charset)) };
 }
 
-/** Yields the rows that have content, with their cells trimmed. `onRead` receives the number of bytes read so far. */
+/** Yields batches of the rows that have content. `onRead` receives the number of bytes read so far. */
 export async function* readRows(
   { path, charset, delimiter }: CsvFile,
   onRead?: (bytes: number) => void,
-): AsyncGenerator<Row> {
-  const { parse } = loadPackage('csv-parse') as { parse(options: Options): Parser };
-  const parser = parse({
-    delimiter,
-    record_delimiter: '\n',
-    trim: true,
-    relax_quotes: true,
-    relax_column_count: true,
-    max_record_size: ROW_BYTES_MAX,
-  });
-  const text = Readable.from(readText(path, charset, onRead));
-  text.on('error', (error) => parser.destroy(error)).pipe(parser);
+): AsyncGenerator<Row[]> {
   let line = 1;
-  try {
-    for await (const cells of parser as AsyncIterable<string[]>) {
-      if (cells.some((cell) => cell !== '') && !isMarkup(cells, delimiter)) yield { line, cells };
+  for await (const batch of splitRows(() => readText(path, charset, onRead), delimiter)) {
+    const rows: Row[] = [];
+    for (const cells of batch) {
+      if (cells.some((cell) => cell !== '') && !isMarkup(cells, delimiter))
+        rows.push({ line, cells });
       line++;
       for (const cell of cells) if (cell.includes('\n')) line += cell.split('\n').length - 1;
     }
-  } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException;
-    throw code?.startsWith('CSV_') ? new UserError(`invalid CSV: ${message}`) : error;
-  } finally {
-    text.destroy();
+    yield rows;
   }
+}
+
+export async function findRow(file: CsvFile, test: (row: Row) => boolean): Promise<Row | null> {
+  for await (const rows of readRows(file)) {
+    const row = rows.find(test);
+    if (row !== undefined) return row;
+  }
+  return null;
 }
 
 export async function sampleRows(file: CsvFile): Promise<Row[]> {
   const rows: Row[] = [];
-  for await (const row of readRows(file)) if (rows.push(row) === SAMPLE_ROWS) break;
+  await findRow(file, (row) => rows.push(row) === SAMPLE_ROWS);
   return rows;
 }
 
 /** Returns true for Excel's `sep=;` line, and for the code fence around a table that was copied from Markdown. */
 function isMarkup(cells: readonly string[], delimiter: string): boolean {
-  return cells.length <= 2 && /^(?:sep=.?|```\w*)$/i.test(cells.join(delimiter));
+  return (
+    cells.length <= 2 &&
+    /^[s`]/i.test(cells[0]!) &&
+    /^(?:sep=.?|```\w*)$/i.test(cells.join(delimiter))
+  );
 }
 
 /** Yields the file's text with every line break as `\n`. */

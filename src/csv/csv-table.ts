@@ -8,8 +8,8 @@ import type { FieldType, ValueType } from '../schema/core/data/value-type.ts';
 import { CELL_FORMATS, DECIMAL_POINT } from './cell-formats.ts';
 import { openCellZone } from './cell-zone.ts';
 import { ColumnTypeInference, isIdName } from './column-type-inference.ts';
-import { CsvColumn } from './csv-column.ts';
-import { type CsvFile, openCsvFile, type Row, readRows, sampleRows } from './csv-file.ts';
+import { CsvColumn, objectOf } from './csv-column.ts';
+import { type CsvFile, findRow, openCsvFile, type Row, readRows, sampleRows } from './csv-file.ts';
 import { checkWidth, columnNames, findHeader } from './csv-header.ts';
 import { keyFieldsOf, mixedKeysCheck, recordKeyOf } from './key-columns.ts';
 import { fieldsOfColumns, type SchemaTypes } from './schema-columns.ts';
@@ -50,7 +50,8 @@ export type CsvTable = TableSize & {
   readonly notes: readonly string[];
   /** Whether there is a key column, and every row has a value in it. */
   readonly hasAllKeys: boolean;
-  records(): AsyncGenerator<CsvRecord>;
+  /** Reads the file again. It waits for a promise that `visit` returns. */
+  forEachRecord(visit: (record: CsvRecord) => Promise<void> | void): Promise<void>;
 };
 
 /** What is learned about the column with the index `at`. A key column has a second survey if the key has a schema. */
@@ -104,14 +105,17 @@ export async function openCsvTable(
       : []),
     ...layout.notes,
   ];
-  async function* records(): AsyncGenerator<CsvRecord> {
-    for await (const row of readRows(file)) {
-      if (!isData(row, header)) continue;
-      const members = columns.map((column) => column.member(row)).filter((it) => it !== null);
-      yield { line: row.line, key: keyOf(row), json: `{${members.join()}}` };
+  const forEachRecord: CsvTable['forEachRecord'] = async (visit) => {
+    for await (const rows of readRows(file)) {
+      for (const row of rows) {
+        if (!isData(row, header)) continue;
+        const json = objectOf(columns, row);
+        const waiting = visit({ line: row.line, key: keyOf(row), json });
+        if (waiting !== undefined) await waiting;
+      }
     }
-  }
-  return { ...size, notes, hasAllKeys, records };
+  };
+  return { ...size, notes, hasAllKeys, forEachRecord };
 }
 
 /** Reads the whole file to determine the format of each column. */
@@ -201,11 +205,9 @@ async function findKeyColumns(
   const find = (name: string): number => indexOf(names, name, '--key-column');
   const ats = [...new Set(keyColumn.map(find))];
   const firstCell = async (): Promise<string | undefined> => {
-    for await (const row of readRows(file)) {
-      const cell = row.cells[ats[0]!];
-      if (isData(row, header) && cell && cell !== nullValue) return cell;
-    }
-    return undefined;
+    const hasValue = (cell = ''): boolean => cell !== '' && cell !== nullValue;
+    const row = await findRow(file, (it) => isData(it, header) && hasValue(it.cells[ats[0]!]));
+    return row?.cells[ats[0]!];
   };
   if (type?.kind === 'record') {
     const fields = await keyFieldsOf(
@@ -235,7 +237,8 @@ function likelyOptions({ file, names }: Sheet, surveys: readonly Survey[]): stri
 }
 
 async function rowAt(file: CsvFile, line: number): Promise<Row> {
-  for await (const row of readRows(file)) if (row.line === line) return row;
+  const row = await findRow(file, (it) => it.line === line);
+  if (row !== null) return row;
   throw new UserError(`--header-line ${line}: no row starts in that line`);
 }
 
@@ -296,18 +299,20 @@ async function survey(
   let last: Row | null = null;
   let rowCount = 0;
   let cellCharsMax = 0;
-  for await (const row of readRows(file, (bytes) => onProgress(bytes / size))) {
-    if (!isData(row, header)) continue;
-    checkWidth(row, header);
-    for (const { at, inference, check } of surveys) {
-      const cell = row.cells[at] ?? '';
-      if (cell === '' || cell === nullValue) continue;
-      check?.(cell, row.line);
-      inference.add(cell, row.line);
+  for await (const rows of readRows(file, (bytes) => onProgress(bytes / size))) {
+    for (const row of rows) {
+      if (!isData(row, header)) continue;
+      checkWidth(row, header);
+      for (const { at, inference, check } of surveys) {
+        const cell = row.cells[at] ?? '';
+        if (cell === '' || cell === nullValue) continue;
+        check?.(cell, row.line);
+        inference.add(cell, row.line);
+      }
+      last = row;
+      rowCount++;
+      cellCharsMax = Math.max(cellCharsMax, charCount(row.cells));
     }
-    last = row;
-    rowCount++;
-    cellCharsMax = Math.max(cellCharsMax, charCount(row.cells));
   }
   if (last === null) throw new UserError(`there is no row below the header in line ${header.line}`);
   const inferences = surveys.slice(0, names.length).map((it) => it.inference);
@@ -333,9 +338,11 @@ async function isTotalsRow(
   const numberAt = ({ cells }: Row, at: number): number =>
     Number(surveys[at]!.formats[0]?.convert(cells[at] ?? '') ?? 0);
   const sums = surveys.map(() => 0);
-  for await (const row of readRows(file)) {
-    if (!isData(row, header) || row.line === last.line) continue;
-    for (const at of sums.keys()) sums[at]! += numberAt(row, at);
+  for await (const rows of readRows(file)) {
+    for (const row of rows) {
+      if (!isData(row, header) || row.line === last.line) continue;
+      for (const at of sums.keys()) sums[at]! += numberAt(row, at);
+    }
   }
   return sums.some((sum, at) => sum !== 0 && Math.abs(numberAt(last, at) / sum - 1) < 0.001);
 }

@@ -1,7 +1,7 @@
 /** Decides how the columns of `--key-column` make up the key of a row. */
 import { UserError } from '../base/user-error.ts';
 import type { FieldType, ValueType } from '../schema/core/data/value-type.ts';
-import type { CsvColumn } from './csv-column.ts';
+import { type CsvColumn, objectOf } from './csv-column.ts';
 import type { Row } from './csv-file.ts';
 import { matchFields } from './schema-columns.ts';
 import { isDateRecord } from './schema-formats.ts';
@@ -54,5 +54,5 @@ export function mixedKeysCheck(
 /** Returns the JSON object of a row's key, or null if all its cells are empty. */
 export function recordKeyOf(columns: readonly CsvColumn[], row: Row): string | null {
   if (columns.every((it) => it.json(row) === null)) return null;
-  return `{${columns.flatMap((it) => it.member(row) ?? []).join()}}`;
+  return objectOf(columns, row);
 }

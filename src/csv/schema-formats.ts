@@ -2,6 +2,7 @@
  * The formats in which a cell can hold a value of a schema's type. Each converts a cell to JSON in the natural view. The
  * schema's encoder then checks ranges and precision, so nothing is rounded here.
  */
+import { quoteJson } from '../base/json/quote-json.ts';
 import type { BranchType, ValueType } from '../schema/core/data/value-type.ts';
 import { isUuid } from '../schema/core/uuid-text.ts';
 import { type CellFormat, isoTime } from './cell-formats.ts';
@@ -129,7 +130,7 @@ export function formatsOf(
 }
 
 function quoted(text: string | undefined): string | null {
-  return text === undefined ? null : JSON.stringify(text);
+  return text === undefined ? null : quoteJson(text);
 }
 
 /** In a column of numbers, a plus sign and leading zeros do not make a cell a code, and `12E3` is no part number. */
@@ -185,7 +186,8 @@ function timestampCell(
   if (local === null) return null;
   const offset = hours === undefined ? zone && 'Z' : `${hours}:${minutes}`;
   const text = `${local.slice(0, 10)}T${withSeconds(local.slice(11) || '00:00')}${offset}`;
-  return quoted(offset !== '' || isLocal === true ? text : (defaultZone?.(text) ?? undefined));
+  const instant = offset !== '' || isLocal === true ? text : defaultZone?.(text);
+  return instant ? `"${instant}"` : null;
 }
 
 function withSeconds(time: string | undefined): string | undefined {

@@ -113,25 +113,22 @@ class CsvImport {
     const total = tables.reduce((sum, it) => sum + it.table.rowCount, 0);
     const countRow = rowCounter(this.progress, 'producing', total);
     for (const { table } of tables) {
-      for await (const row of table.records()) {
+      await table.forEachRecord((row) => {
         producer.append(this.target.topic, this.recordOf(row));
         countRow();
-        if (producer.isFull) await producer.waitForBufferSpace();
-      }
+        return producer.isFull ? producer.waitForBufferSpace() : undefined;
+      });
     }
   }
 
-  private async forEachRecord(
-    table: CsvTable,
-    check: (record: ProducerRecord) => void,
-  ): Promise<void> {
-    for await (const row of table.records()) {
+  private forEachRecord(table: CsvTable, check: (record: ProducerRecord) => void): Promise<void> {
+    return table.forEachRecord((row) => {
       try {
         check(this.recordOf(row));
       } catch (error) {
         throw located(`line ${row.line}`, error);
       }
-    }
+    });
   }
 
   private recordOf({ key, json }: CsvRecord): ProducerRecord {

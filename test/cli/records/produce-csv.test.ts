@@ -12,7 +12,7 @@ const path = join(directory, 'orders.csv');
 async function read(content: string | Buffer, options: CsvOptions = {}): Promise<string[]> {
   writeFileSync(path, content);
   const values: string[] = [];
-  for await (const { json } of (await openCsvTable(path, options)).records()) values.push(json);
+  await (await openCsvTable(path, options)).forEachRecord(({ json }) => void values.push(json));
   return values;
 }
 
