@@ -58,6 +58,7 @@ type Target = Pick<RetentionGuard, 'admit'> & {
 const TIMEOUT_MS = 30_000;
 /** How many bytes of an invalid line its error message shows. */
 const SHOWN_BYTES = 100;
+const OPEN_BRACE = 0x7b;
 
 export async function produceRecords(
   client: Client,
@@ -289,7 +290,8 @@ async function loadEncoder(
 function encodingParser(options: ProduceOptions, { encode, keyType }: RecordEncoder): LineParser {
   const parse = lineParser(options, keyType === null ? ['value'] : ['key', 'value']);
   return (line, lineNumber) => {
-    const isBlank = lineNumber > 0 && line.toString('latin1').trim() === '';
+    const isBlank =
+      lineNumber > 0 && line[0] !== OPEN_BRACE && line.toString('latin1').trim() === '';
     if (isBlank && options.nullValue !== '') return null;
     const record = parse(line, lineNumber);
     return record === null ? null : encode(record);

@@ -82,7 +82,7 @@ async function openEncoder(
       if (!isUtf8(json)) throw new UserError('invalid UTF-8: JSON input must be UTF-8');
       return withUserErrors(subject, () => {
         try {
-          return schema.serialize(json.toString(), view);
+          return schema.serialize(json, view);
         } catch (error) {
           const other = messageName === undefined && schema.codec.findMessage?.(json.toString());
           if (other && error instanceof InvalidRecordError)

@@ -1,15 +1,17 @@
 /** `odradek consume --schema`: decodes keys and values to JSON with the schemas that they reference. */
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import { topicPartitionKey } from '../../client/partition-offsets.ts';
+import type { DataCodec } from '../../schema/core/data/codec.ts';
 import type { ValueType } from '../../schema/core/data/value-type.ts';
 import type { View } from '../../schema/core/data/view.ts';
 import { InvalidRecordError } from '../../schema/core/parsed-schema.ts';
 import {
   type Framed,
+  findSchemaId,
   framedPart,
   type RecordPart,
   type SchemaId,
-  schemaKey,
+  schemaHeader,
 } from '../../schema/core/schema-id.ts';
 import { topicSubject } from '../../schema/core/subject-strategy.ts';
 import { RegistryResponseError } from '../../schema/schema-source.ts';
@@ -17,14 +19,16 @@ import { Serde, type WriterSchema } from '../../schema/serde.ts';
 import { printNote } from '../output.ts';
 import { findRegistry, type RegistryOptions } from '../schemas/registry-client.ts';
 
+type Writers = { readonly [part in RecordPart]: Map<SchemaId, WriterSchema> };
+
 export class SchemaRecords {
   private readonly serde: Serde;
   private readonly view: View;
   private readonly parts: readonly RecordPart[];
-  /** The schemas of the records that were loaded last. They stay here even if the serde's cache evicts them. */
-  private readonly writers: Map<string, WriterSchema> = new Map();
-  /** The types of the values of those records, by schema id and Protobuf message. */
-  private readonly types: Map<string, ValueType> = new Map();
+  /** The schemas of the records that were loaded last, by topic. They stay here even if the serde's cache evicts them. */
+  private readonly writers: Map<string, Writers> = new Map();
+  /** The types of values, by codec and Protobuf message. */
+  private readonly types: WeakMap<DataCodec, Map<string | null, ValueType>> = new WeakMap();
   private hasWarned = false;
   /** Whether a registry's error response fails the command, instead of leaving records undecoded. */
   needsEverySchema: boolean = false;
@@ -49,14 +53,14 @@ export class SchemaRecords {
   /** Finds the schemas of the records that are decoded next. */
   async load(records: readonly FetchedRecord[]): Promise<void> {
     this.writers.clear();
-    this.types.clear();
     for (const record of records) {
+      const { topic } = record;
+      if (!this.writers.has(topic)) this.writers.set(topic, { key: new Map(), value: new Map() });
+      const writers = this.writers.get(topic)!;
       for (const part of this.parts) {
-        const id = framedPart(record, part)?.schemaId;
-        if (id === undefined) continue;
-        const key = writerKey(record, part, id);
-        if (!this.writers.has(key))
-          this.writers.set(key, await this.writerOf(id, topicSubject(record.topic, part)));
+        const id = schemaIdOf(record, part);
+        if (id !== null && !writers[part].has(id))
+          writers[part].set(id, await this.writerOf(id, topicSubject(topic, part)));
       }
     }
   }
@@ -72,13 +76,16 @@ export class SchemaRecords {
 
   /** Returns the type of a record's value, which `decode` must have decoded. */
   valueTypeOf(record: FetchedRecord): ValueType | undefined {
-    const { schemaId, payload } = framedPart(record, 'value')!;
-    const key = writerKey(record, 'value', schemaId);
-    const writer = this.writers.get(key)!;
+    const writer = this.loaded(record, 'value', schemaIdOf(record, 'value')!);
     if (typeof writer === 'string') return undefined;
-    const name = `${key} ${writer.codec.messageNameOf(payload)}`;
-    if (!this.types.has(name)) this.types.set(name, writer.codec.valueType(payload));
-    return this.types.get(name);
+    const { codec } = writer;
+    const payload = writer.type === 'PROTOBUF' ? framedPart(record, 'value')!.payload : undefined;
+    const name = payload === undefined ? null : codec.messageNameOf(payload);
+    const known = this.types.get(codec)?.get(name);
+    if (known !== undefined) return known;
+    const type = codec.valueType(payload);
+    this.types.set(codec, (this.types.get(codec) ?? new Map()).set(name, type));
+    return type;
   }
 
   decodePart(record: FetchedRecord, part: RecordPart): Buffer | null {
@@ -93,7 +100,7 @@ export class SchemaRecords {
   /** Returns whether a loaded record has a decimal, date or other logical type that Avro's JSON encoding obscures. */
   hasLogicalValue(record: FetchedRecord): boolean {
     const framed = this.parts.includes('value') ? framedPart(record, 'value') : null;
-    const writer = framed && this.writers.get(writerKey(record, 'value', framed.schemaId))!;
+    const writer = framed && this.loaded(record, 'value', framed.schemaId);
     if (framed === null || writer === null || typeof writer === 'string') return false;
     try {
       const { codec } = writer;
@@ -104,14 +111,18 @@ export class SchemaRecords {
     }
   }
 
+  private loaded({ topic }: FetchedRecord, part: RecordPart, id: SchemaId): WriterSchema {
+    return this.writers.get(topic)![part].get(id)!;
+  }
+
   private read(
     record: FetchedRecord,
     part: RecordPart,
     { schemaId, payload }: Framed,
   ): Buffer | null {
-    const writer = this.writers.get(writerKey(record, part, schemaId))!;
+    const writer = this.loaded(record, part, schemaId);
     try {
-      if (typeof writer !== 'string') return Buffer.from(writer.codec.decode(payload, this.view));
+      if (typeof writer !== 'string') return writer.codec.decodeToUtf8(payload, this.view);
       this.warn(record, writer);
     } catch (error) {
       if (!(error instanceof InvalidRecordError)) throw error;
@@ -139,6 +150,7 @@ export class SchemaRecords {
   }
 }
 
-function writerKey({ topic }: FetchedRecord, part: RecordPart, id: SchemaId): string {
-  return schemaKey(id, topicSubject(topic, part));
+function schemaIdOf(record: FetchedRecord, part: RecordPart): SchemaId | null {
+  const bytes = record[part];
+  return bytes && findSchemaId(bytes, schemaHeader(record.headers, part));
 }

@@ -1,5 +1,5 @@
 /** A schema of a registry, which converts between values and whole keys or values in Confluent's wire format. */
-import type { DataCodec, Warn } from './data/codec.ts';
+import type { DataCodec, JsonSource, Warn } from './data/codec.ts';
 import { openDataCodec } from './data/data-codec.ts';
 import type { NaturalView, View } from './data/view.ts';
 import {
@@ -95,7 +95,7 @@ export class RegisteredSchema {
   }
 
   /** Serializes JSON text. */
-  serialize(json: string, view: View, warn?: Warn): Buffer {
+  serialize(json: JsonSource, view: View, warn?: Warn): Buffer {
     return this.frame(this.codec.encode(json, view, warn));
   }
 

@@ -9,13 +9,14 @@ import {
   soleBranch,
 } from '../avro/avro-type.ts';
 import type { NamedSchema } from '../parsed-schema.ts';
-import { encodeAvro } from './avro-data.ts';
 import { decodeAvro } from './avro-decoder.ts';
-import { fromNatural } from './avro-input.ts';
+import { AvroEncoder } from './avro-encoder.ts';
 import { logicalTypeOf } from './avro-logical-types.ts';
-import { AvroTextBuilder } from './avro-text.ts';
+import { type AvroPlan, planOf } from './avro-plan.ts';
+import { printAvro } from './avro-text.ts';
 import { AvroValueBuilder } from './avro-values.ts';
-import { type DataCodec, parseData, type Warn, withNestingLimit } from './codec.ts';
+import type { DataCodec, JsonSource, Warn } from './codec.ts';
+import { encoded } from './input/input.ts';
 import { ANY, type ValueType } from './value-type.ts';
 import type { NaturalView, View } from './view.ts';
 
@@ -35,23 +36,32 @@ const SCALAR_TYPES = {
 export class AvroCodec implements DataCodec {
   readonly recordName: string | null;
   private readonly type: AvroDefinition;
+  private readonly plan: AvroPlan;
 
   constructor(text: string, references: readonly NamedSchema[]) {
     this.type = definitionOf(parseAvroSchema(text, references, true).avro);
+    this.plan = planOf(this.type);
     this.recordName = 'name' in this.type ? this.type.name.fullName : null;
   }
 
-  encode(json: string, view: View = 'encoded', warn?: Warn): Buffer {
-    const value = parseData(json);
-    return view === 'encoded' ? encodeAvro(this.type, value, warn) : this.encodeValue(value, view);
+  encode(json: JsonSource, view: View = 'encoded', warn?: Warn): Buffer {
+    return encoded((input, out) =>
+      new AvroEncoder(input, out, view, warn).encode(this.plan, input.parse(json)),
+    );
   }
 
   decode(payload: Buffer, view: View = 'encoded'): string {
-    return decodeAvro(payload, this.type, this.type, new AvroTextBuilder(view));
+    return this.decodeToUtf8(payload, view).toString();
+  }
+
+  decodeToUtf8(payload: Buffer, view: View): Buffer {
+    return printAvro(this.plan, payload, view);
   }
 
   encodeValue(value: unknown, view: NaturalView): Buffer {
-    return withNestingLimit(() => encodeAvro(this.type, fromNatural(this.type, value, view)));
+    return encoded((input, out) =>
+      new AvroEncoder(input, out, view).encode(this.plan, input.add(value)),
+    );
   }
 
   decodeValue(payload: Buffer, view: NaturalView, writer: DataCodec): unknown {

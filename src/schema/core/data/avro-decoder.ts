@@ -1,7 +1,7 @@
 /**
  * The decoder of binary Avro, with schema resolution: https://avro.apache.org/docs/1.12.0/specification/#encodings
  *
- * An `AvroBuilder` gives the data its form: JSON text (avro-text.ts), JavaScript values (avro-values.ts), or Connect's values.
+ * An `AvroBuilder` gives the data its form: JavaScript values (avro-values.ts) or Connect's values.
  */
 import {
   type AvroArray,
@@ -17,9 +17,8 @@ import {
   soleBranch,
 } from '../avro/avro-type.ts';
 import { InvalidRecordError } from '../parsed-schema.ts';
-import { encodeAvro } from './avro-data.ts';
-import { encodedDefault } from './avro-input.ts';
-import { schemaMismatchError, withNestingLimit } from './codec.ts';
+import { encodeDefault } from './avro-encoder.ts';
+import { withNestingLimit } from './codec.ts';
 import { DataReader } from './data-reader.ts';
 
 export type NonUnion = Exclude<AvroDefinition, AvroUnion>;
@@ -123,7 +122,7 @@ class Decoder<Value, Context> {
     const reader = definitionOf(readerType);
     let index = -1;
     if (writer.kind === 'union') {
-      const written = this.choice(writer.branches, 'branch of a union');
+      const written = this.from.choice(writer.branches.length, 'branch of a union');
       if (writer === reader) index = written;
       // A union cannot contain a union.
       writer = definitionOf(writer.branches[written]!) as NonUnion;
@@ -142,7 +141,11 @@ class Decoder<Value, Context> {
         const type = reader as AvroArray;
         const inner = this.inner(context, type, 0);
         const items: Value[] = [];
-        for (let left = this.blockCount(); left > 0; left = left - 1 || this.blockCount()) {
+        for (
+          let left = this.from.blockCount();
+          left > 0;
+          left = left - 1 || this.from.blockCount()
+        ) {
           items.push(this.read(writer.items, type.items, inner));
         }
         return builder.array(items, type, context);
@@ -151,7 +154,11 @@ class Decoder<Value, Context> {
         const { values } = reader as typeof writer;
         const inner = this.inner(context, reader, 0);
         const entries: [string, Value][] = [];
-        for (let left = this.blockCount(); left > 0; left = left - 1 || this.blockCount()) {
+        for (
+          let left = this.from.blockCount();
+          left > 0;
+          left = left - 1 || this.from.blockCount()
+        ) {
           entries.push([this.from.string(), this.read(writer.values, values, inner)]);
         }
         return builder.map(entries, context);
@@ -197,7 +204,7 @@ class Decoder<Value, Context> {
         }
         throw unreadable(writer, `${branchName(reader)} of another size`);
       case 'enum': {
-        const symbol = writer.symbols[this.choice(writer.symbols, 'symbol')]!;
+        const symbol = writer.symbols[from.choice(writer.symbols.length, 'symbol')]!;
         return writer === reader ? symbol : resolvedSymbol(symbol, reader as AvroEnum);
       }
       default:
@@ -219,22 +226,6 @@ class Decoder<Value, Context> {
       fields[at] = readAvro(new DataReader(payload), type, type, this.builder, inner);
     }
     return this.builder.record(fields, reader, context);
-  }
-
-  /** Reads the number of items in the next block of an array or map. The last block is empty. */
-  private blockCount(): number {
-    const count = Number(this.from.zigzag());
-    // A negative count is followed by the block's size in bytes.
-    if (count < 0) this.from.zigzag();
-    this.from.expectItems(Math.abs(count));
-    return Math.abs(count);
-  }
-
-  /** Reads an index into `choices`. */
-  private choice(choices: readonly unknown[], what: string): number {
-    const index = this.from.length();
-    if (index < choices.length) return index;
-    throw schemaMismatchError(`no such ${what}`);
   }
 }
 
@@ -275,7 +266,7 @@ function planOf(writer: AvroRecord, reader: AvroRecord): RecordPlan {
 }
 
 function defaultPayload(field: AvroField): Buffer {
-  if (field.default !== undefined) return encodeAvro(field.type, encodedDefault(field));
+  if (field.default !== undefined) return encodeDefault(field);
   throw new InvalidRecordError(`the record has no field "${field.name}", which has no default`);
 }
 

@@ -4,12 +4,12 @@
  * A value without a natural form, such as a date after the year 9999, stays in Avro's JSON encoding.
  */
 
-import { type Json, JsonNumber } from '../../../base/json/lossless-json.ts';
+import { JsonNumber } from '../../../base/json/lossless-json.ts';
 import type { AvroDefinition } from '../avro/avro-type.ts';
 import { formatUuid, isUuid } from '../uuid-text.ts';
 import { ByteWriter } from './byte-writer.ts';
 import { DataReader } from './data-reader.ts';
-import { InputDate, type InputNode, inputNode, isInputObject } from './input-node.ts';
+import { InputDate, type InputNode, inputNode, isInputObject } from './input/input-node.ts';
 import { ANY, type ValueType } from './value-type.ts';
 
 export type LogicalType = {
@@ -17,12 +17,12 @@ export type LogicalType = {
   readonly expected: string;
   readonly type: ValueType;
   /** Formats a decoded integer or byte value as JSON text, such as a date string. Returns null if it has no natural form. */
-  format(value: bigint | Buffer): string | null;
+  format(value: number | bigint | Buffer): string | null;
   /**
-   * Converts a natural value to Avro's JSON encoding. Returns undefined if the value is invalid or would have to be
+   * Converts a natural value to its integer or bytes. Returns undefined if the value is invalid or would have to be
    * rounded. A date or time may also be a number, but a string is never taken as bytes.
    */
-  parse(input: InputNode): Json | undefined;
+  parse(input: InputNode): bigint | Buffer | JsonNumber | string | undefined;
   /** Says why `parse` refuses an instant, such as a `Date`. It follows the value in an error message. */
   readonly instantProblem?: string;
   /** Returns whether a string of Avro's JSON encoding spells a value, and cannot be the bytes of a valid one. */
@@ -43,8 +43,18 @@ const DURATION_BYTES = 12;
 const DURATION_UNITS = ['months', 'days', 'milliseconds'];
 const DAY_MS = 86_400_000n;
 /** The range of timestamps that have a natural form, in epoch milliseconds: the years 0000 to 9999. */
-const [FIRST_MS, END_MS] = [-62_167_219_200_000n, 253_402_300_800_000n];
-const DATE_TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)?$/;
+const [FIRST_MS, END_MS] = [-62_167_219_200_000, 253_402_300_800_000];
+const DATE_TIME = new RegExp(
+  String.raw`^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|[12]\d|3[01])[T ](?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d` +
+    String.raw`(?:\.\d{1,9})?(?:Z|[+-](?:[01]\d|2[0-3]):[0-5]\d)?$`,
+);
+const SECONDS_END = 'YYYY-MM-DDThh:mm:ss'.length;
+/** The calendar repeats after 400 years. `Date.UTC` takes a year below 100 for one of the 20th century. */
+const CYCLE = { years: 400, ms: 146_097 * 86_400_000 };
+const UNITS_PER_SECOND = Array.from({ length: 10 }, (_, digits) => 10 ** digits);
+const TWO_DIGITS = Array.from({ length: 100 }, (_, value) => String(value).padStart(2, '0'));
+/** A number holds every integer of this size. */
+const SAFE = { bytes: 6, digits: 14 };
 
 const UUID: LogicalType = {
   expected: 'a UUID',
@@ -52,7 +62,7 @@ const UUID: LogicalType = {
   format: (bytes) => `"${formatUuid(bytes as Buffer)}"`,
   parse: (input) =>
     typeof input === 'string' && isUuid(input)
-      ? Buffer.from(input.replaceAll('-', ''), 'hex').toString('latin1')
+      ? Buffer.from(input.replaceAll('-', ''), 'hex')
       : undefined,
 };
 
@@ -70,7 +80,7 @@ const DURATION: LogicalType = {
       if (!(count instanceof JsonNumber) || count.value >>> 0 !== count.value) return undefined;
       bytes.writeUInt32LE(count.value, 4 * at);
     }
-    return bytes.toString('latin1');
+    return bytes;
   },
 };
 
@@ -92,7 +102,7 @@ const BIG_DECIMAL: LogicalType = {
     const out = new ByteWriter();
     out.sized(bytes);
     out.zigzag(parts.scale);
-    return out.toBuffer().toString('latin1');
+    return out.toBuffer();
   },
 };
 
@@ -113,7 +123,7 @@ const DATE = temporal({
   type: { kind: 'date' },
   instantProblem:
     ', whose day depends on the time zone: pass the day as a string, or a Date at midnight UTC',
-  format: (days) => formatDateTime(days * DAY_MS, 3)?.slice(0, 10),
+  format: (days) => formatDay(Number(days)),
   // A `Date` that has passed through JSON, as on its way to a hosted broker, is a string that ends in Z.
   parse: (text) =>
     wholeDays(parseDateTime(text.endsWith('Z') ? text : `${text}T00:00:00Z`, 3, true)),
@@ -171,7 +181,7 @@ function findLogicalType(type: Exclude<AvroDefinition, { kind: 'union' }>): Logi
     format: (bytes) => formatDecimal(bytes as Buffer, scale),
     parse(input) {
       const parts = decimalParts(input);
-      return parts && decimalBytes(parts, precision, scale, sizeBytes)?.toString('latin1');
+      return parts && decimalBytes(parts, precision, scale, sizeBytes);
     },
     isMistakenText: (encoded) =>
       DECIMAL.test(encoded) &&
@@ -183,10 +193,13 @@ function findLogicalType(type: Exclude<AvroDefinition, { kind: 'union' }>): Logi
 /** Formats a decimal from the bytes of its unscaled value, which are in big-endian two's complement. */
 function formatDecimal(bytes: Buffer, scale: number): string | null {
   if (bytes.length === 0 || bytes.length > DECIMAL_BYTES_MAX) return null;
-  const unscaled = BigInt.asIntN(bytes.length * 8, BigInt(`0x${bytes.toString('hex')}`));
+  const unscaled =
+    bytes.length <= SAFE.bytes
+      ? bytes.readIntBE(0, bytes.length)
+      : BigInt.asIntN(bytes.length * 8, BigInt(`0x${bytes.toString('hex')}`));
   if (scale <= 0) return scale === 0 ? String(unscaled) : `${unscaled}e${-scale}`;
-  const digits = String(unscaled < 0n ? -unscaled : unscaled).padStart(scale + 1, '0');
-  return `${unscaled < 0n ? '-' : ''}${digits.slice(0, -scale)}.${digits.slice(-scale)}`;
+  const digits = String(unscaled < 0 ? -unscaled : unscaled).padStart(scale + 1, '0');
+  return `${unscaled < 0 ? '-' : ''}${digits.slice(0, -scale)}.${digits.slice(-scale)}`;
 }
 
 /** A decimal as it is written. `digits` has no leading zeros, and `scale` of them follow the decimal point. */
@@ -210,7 +223,16 @@ function decimalBytes(
 ): Buffer | undefined {
   const length = digits === '' ? 1 : digits.length + scale - givenScale;
   if (length < 1 || length > precision || /[1-9]/.test(digits.slice(length))) return undefined;
-  const unscaled = BigInt(`${sign}${digits.slice(0, length).padEnd(length, '0')}`);
+  const text = `${sign}${digits.slice(0, length).padEnd(length, '0')}`;
+  if (length <= SAFE.digits && fixedBytes === null) {
+    const value = Number(text);
+    let size = 1;
+    for (let limit = 0x80; value >= limit || value < -limit; limit *= 0x100) size++;
+    const bytes = Buffer.allocUnsafe(size);
+    bytes.writeIntBE(value, 0, bytes.length);
+    return bytes;
+  }
+  const unscaled = BigInt(text);
   let size = fixedBytes ?? 1;
   while (BigInt.asIntN(size * 8, unscaled) !== unscaled) size++;
   if (size > (fixedBytes ?? size)) return undefined;
@@ -223,7 +245,7 @@ function decimalBytes(
 }
 
 type Temporal = Pick<LogicalType, 'expected' | 'type' | 'instantProblem'> & {
-  format(value: bigint): string | undefined;
+  format(value: number | bigint): string | undefined;
   parse(text: string): bigint | undefined;
   /** Converts a `Date`. It is absent if the result would depend on a time zone. */
   readonly fromEpochMs?: (ms: bigint) => bigint | undefined;
@@ -233,15 +255,13 @@ function temporal({ format, parse, fromEpochMs, ...described }: Temporal): Logic
   return {
     ...described,
     format(value) {
-      const text = format(value as bigint);
+      const text = format(value as number | bigint);
       return text === undefined ? null : `"${text}"`;
     },
     parse(input) {
       if (input instanceof JsonNumber) return input;
-      let value: bigint | undefined;
-      if (typeof input === 'string') value = parse(input);
-      else if (input instanceof InputDate) value = fromEpochMs?.(BigInt(Date.parse(input.text)));
-      return value === undefined ? undefined : new JsonNumber(String(value));
+      if (typeof input === 'string') return parse(input);
+      return input instanceof InputDate ? fromEpochMs?.(BigInt(Date.parse(input.text))) : undefined;
     },
   };
 }
@@ -290,12 +310,25 @@ function timestamp(digits: number, hasZone: boolean): LogicalType {
  * for `digits` 3, 6 or 9. The width is fixed, so that the texts sort in time order. Returns undefined outside the years
  * 0000 to 9999.
  */
-function formatDateTime(value: bigint, digits: number): string | undefined {
-  const unit = 10n ** BigInt(digits);
-  const fraction = ((value % unit) + unit) % unit;
-  const ms = ((value - fraction) / unit) * 1000n;
+export function formatDateTime(value: number | bigint, digits: number): string | undefined {
+  const unit = UNITS_PER_SECOND[digits]!;
+  const rest = typeof value === 'number' ? value % unit : Number(value % BigInt(unit));
+  const whole = typeof value === 'number' ? (value - rest) / unit : Number(value / BigInt(unit));
+  const seconds = rest < 0 ? whole - 1 : whole;
+  const days = Math.floor(seconds / 86_400);
+  const day = formatDay(days);
+  if (day === undefined) return undefined;
+  const time = (seconds - days * 86_400) | 0;
+  const clock = `${TWO_DIGITS[(time / 3600) | 0]}:${TWO_DIGITS[((time / 60) | 0) % 60]}:${TWO_DIGITS[time % 60]}`;
+  return `${day}T${clock}.${String(rest < 0 ? rest + unit : rest).padStart(digits, '0')}`;
+}
+
+function formatDay(days: number): string | undefined {
+  const ms = days * 86_400_000;
   if (ms < FIRST_MS || ms >= END_MS) return undefined;
-  return `${new Date(Number(ms)).toISOString().slice(0, 19)}.${String(fraction).padStart(digits, '0')}`;
+  const date = new Date(ms);
+  const year = String(date.getUTCFullYear()).padStart(4, '0');
+  return `${year}-${TWO_DIGITS[date.getUTCMonth() + 1]}-${TWO_DIGITS[date.getUTCDate()]}`;
 }
 
 /**
@@ -303,15 +336,25 @@ function formatDateTime(value: bigint, digits: number): string | undefined {
  * for `digits` 3, 6 or 9. Returns undefined if the text is invalid or is more precise than that unit.
  */
 export function parseDateTime(text: string, digits: number, hasZone: boolean): bigint | undefined {
-  const [, date, time, fraction = '', zone] = DATE_TIME.exec(text) ?? [];
-  if (date === undefined || hasZone !== (zone !== undefined)) return undefined;
-  const local = `${date}T${time}`;
-  const ms = Date.parse(`${local}${zone ?? 'Z'}`);
-  if (Number.isNaN(ms) || /[1-9]/.test(fraction.slice(digits))) return undefined;
-  // Reject dates that do not exist. `Date` would turn February 30 into a day in March.
-  if (!new Date(`${local}Z`).toISOString().startsWith(local)) return undefined;
-  return (
-    BigInt(ms / 1000) * 10n ** BigInt(digits) +
-    BigInt(fraction.slice(0, digits).padEnd(digits, '0'))
-  );
+  if (!DATE_TIME.test(text)) return undefined;
+  const at = (start: number, end = start + 2): number => {
+    let value = 0;
+    for (let index = start; index < end; index++)
+      value = value * 10 + text.charCodeAt(index) - 0x30;
+    return value;
+  };
+  const sign = text.length > SECONDS_END ? text[text.length - 6] : '';
+  const hasOffset = sign === '+' || sign === '-';
+  const end = text.length - (hasOffset ? 6 : text.endsWith('Z') ? 1 : 0);
+  const fractionEnd = Math.min(end, SECONDS_END + 1 + digits);
+  if (hasZone !== end < text.length || at(fractionEnd, end) !== 0) return undefined;
+  const year = at(0, 4) + CYCLE.years;
+  const dayMs = Date.UTC(year, at(5) - 1, at(8));
+  // `Date` turns February 30 into a day in March.
+  if (at(8) > 28 && dayMs >= Date.UTC(year, at(5), 1)) return undefined;
+  const offset = hasOffset ? (at(end + 1) * 60 + at(end + 4)) * (sign === '-' ? -60 : 60) : 0;
+  const seconds = (dayMs - CYCLE.ms) / 1000 + at(11) * 3600 + at(14) * 60 + at(17) - offset;
+  const fractionDigits = Math.max(0, fractionEnd - SECONDS_END - 1);
+  const fraction = at(SECONDS_END + 1, fractionEnd) * UNITS_PER_SECOND[digits - fractionDigits]!;
+  return BigInt(seconds) * BigInt(UNITS_PER_SECOND[digits]!) + BigInt(fraction);
 }

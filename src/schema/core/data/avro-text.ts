@@ -1,66 +1,132 @@
-/** Builds JSON text from decoded Avro data, in either view. Numbers keep all their digits. */
+/** Prints binary Avro as JSON, in either view. Numbers keep all their digits. */
 import { shortestFloat } from '../../../base/text/shortest-float.ts';
-import { type AvroRecord, type AvroType, type AvroUnion, branchName } from '../avro/avro-type.ts';
-import type { AvroBuilder, AvroScalar, NonUnion } from './avro-decoder.ts';
-import { logicalTypeOf } from './avro-logical-types.ts';
-import { isPlainBranch } from './avro-values.ts';
+import type { AvroFixed } from '../avro/avro-type.ts';
+import type { AvroPlan } from './avro-plan.ts';
+import { DataReader } from './data-reader.ts';
+import { type JsonWriter, Mark, printedJson } from './json-writer.ts';
 import type { View } from './view.ts';
 
-/** The methods concatenate their parts, because `join` would copy each part once for every enclosing value. */
-export class AvroTextBuilder implements AvroBuilder<string> {
-  private readonly view: View;
+/** @throws InvalidRecordError */
+export function printAvro(plan: AvroPlan, payload: Buffer, view: View): Buffer {
+  return printedJson((out) => {
+    const from = new DataReader(payload);
+    const printer = new Printer(from, out, view);
+    // A schema that is only `bytes` has no length prefix in Confluent's serializers.
+    if (plan.kind === 'bytes') printer.binary(plan, from.rest());
+    else printer.print(plan);
+    from.end();
+  });
+}
 
-  constructor(view: View) {
-    this.view = view;
+class Printer {
+  private readonly from: DataReader;
+  private readonly out: JsonWriter;
+  private readonly isNatural: boolean;
+  private readonly formatsTimes: boolean;
+  private readonly namesBranches: boolean;
+
+  constructor(from: DataReader, out: JsonWriter, view: View) {
+    this.from = from;
+    this.out = out;
+    this.isNatural = view !== 'encoded';
+    this.formatsTimes = view !== 'encoded' && view.hasNumericTimes !== true;
+    this.namesBranches = view === 'encoded' || view.namesBranches === true;
   }
 
-  scalar(value: AvroScalar, type: NonUnion): string {
-    if (typeof value === 'string') return JSON.stringify(value);
-    if (value === null || typeof value === 'boolean') return String(value);
-    if (type.kind === 'float') return numberText(shortestFloat(value as number));
-    if (type.kind === 'double') return numberText(value as number);
-    const { view } = this;
-    const isEncoded =
-      view === 'encoded' || (view.hasNumericTimes === true && typeof value !== 'object');
-    const logical = isEncoded ? null : logicalTypeOf(type);
-    const natural = logical?.format(typeof value === 'number' ? BigInt(value) : value) ?? null;
-    if (natural !== null) return natural;
-    return typeof value === 'object' ? JSON.stringify(value.toString('latin1')) : String(value);
-  }
-
-  array(items: string[]): string {
-    let text = '';
-    for (const item of items) text += text === '' ? item : `,${item}`;
-    return `[${text}]`;
-  }
-
-  map(entries: [string, string][]): string {
-    let text = '';
-    for (const [name, value] of entries) text = withMember(text, name, value);
-    return `{${text}}`;
-  }
-
-  record(fields: string[], type: AvroRecord): string {
-    let text = '';
-    for (let at = 0; at < fields.length; at++) {
-      text = withMember(text, type.fields[at]!.name, fields[at]!);
+  print(plan: AvroPlan): void {
+    const { from, out } = this;
+    switch (plan.kind) {
+      case 'string':
+        this.string();
+        return;
+      case 'int':
+      case 'long': {
+        const value = from.zigzag();
+        const natural = this.formatsTimes ? (plan.logical?.format(value) ?? null) : null;
+        if (natural === null) out.integer(value);
+        else out.text(natural);
+        return;
+      }
+      case 'union':
+        this.union(plan);
+        return;
+      case 'record':
+        this.record(plan);
+        return;
+      case 'double':
+        out.number(from.doubleLE(), true);
+        return;
+      case 'boolean':
+        out.text(from.byte() === 0 ? 'false' : 'true');
+        return;
+      case 'null':
+        out.text('null');
+        return;
+      case 'enum':
+        out.bytes(plan.labels[from.choice(plan.labels.length, 'symbol')]!);
+        return;
+      case 'float':
+        out.number(shortestFloat(from.floatLE()), true);
+        return;
+      case 'array':
+      case 'map':
+        this.items(plan.parts[0]!, plan.kind === 'map');
+        return;
+      case 'bytes':
+        this.binary(plan, from.sized());
+        return;
+      case 'fixed':
+        this.binary(plan, from.take((plan.type as AvroFixed).sizeBytes));
     }
-    return `{${text}}`;
   }
 
-  union(value: string, branch: AvroType, type: AvroUnion): string {
-    if (isPlainBranch(branch, type, this.view)) return value;
-    return `{${withMember('', branchName(branch), value)}}`;
+  binary({ logical }: AvroPlan, bytes: Buffer): void {
+    const natural = this.isNatural ? (logical?.format(bytes) ?? null) : null;
+    if (natural === null) this.out.latin1String(bytes);
+    else this.out.text(natural);
   }
-}
 
-function withMember(members: string, name: string, value: string): string {
-  return `${members}${members === '' ? '' : ','}${JSON.stringify(name)}:${value}`;
-}
+  private string(): void {
+    const { from } = this;
+    this.out.string(from.bytes, from.skip(from.length()), from.position);
+  }
 
-/** Formats a float or double as JSON, like Java: with a decimal point, and with NaN and the infinities in quotes. */
-function numberText(value: number): string {
-  if (!Number.isFinite(value)) return `"${value}"`;
-  const text = Object.is(value, -0) ? '-0' : String(value);
-  return /^-?\d+$/.test(text) ? `${text}.0` : text;
+  private record({ parts, labels }: AvroPlan): void {
+    const { out } = this;
+    out.byte(Mark.OPEN_BRACE);
+    for (let at = 0; at < parts.length; at++) {
+      if (at > 0) out.byte(Mark.COMMA);
+      out.bytes(labels[at]!);
+      this.print(parts[at]!);
+    }
+    out.byte(Mark.CLOSE_BRACE);
+  }
+
+  private union({ parts, labels, nullIndex, soleIndex }: AvroPlan): void {
+    const { out } = this;
+    const index = this.from.choice(parts.length, 'branch of a union');
+    const isNamed = index !== nullIndex && (this.namesBranches || soleIndex < 0);
+    if (isNamed) {
+      out.byte(Mark.OPEN_BRACE);
+      out.bytes(labels[index]!);
+    }
+    this.print(parts[index]!);
+    if (isNamed) out.byte(Mark.CLOSE_BRACE);
+  }
+
+  private items(item: AvroPlan, isMap: boolean): void {
+    const { from, out } = this;
+    out.byte(isMap ? Mark.OPEN_BRACE : Mark.OPEN_BRACKET);
+    let isFirst = true;
+    for (let left = from.blockCount(); left > 0; left = left - 1 || from.blockCount()) {
+      if (!isFirst) out.byte(Mark.COMMA);
+      isFirst = false;
+      if (isMap) {
+        this.string();
+        out.byte(Mark.COLON);
+      }
+      this.print(item);
+    }
+    out.byte(isMap ? Mark.CLOSE_BRACE : Mark.CLOSE_BRACKET);
+  }
 }

@@ -1,17 +1,11 @@
 /** Builds JavaScript values in the natural view from decoded Avro data. */
-import { JsonNumber } from '../../../base/json/lossless-json.ts';
 import { shortestFloat } from '../../../base/text/shortest-float.ts';
-import {
-  type AvroRecord,
-  type AvroType,
-  type AvroUnion,
-  branchName,
-  soleBranch,
-} from '../avro/avro-type.ts';
+import { type AvroRecord, type AvroType, type AvroUnion, branchName } from '../avro/avro-type.ts';
 import { InvalidRecordError } from '../parsed-schema.ts';
 import type { AvroBuilder, AvroScalar, NonUnion } from './avro-decoder.ts';
 import { logicalTypeOf } from './avro-logical-types.ts';
-import type { NaturalView, View } from './view.ts';
+import { planOf } from './avro-plan.ts';
+import type { NaturalView } from './view.ts';
 
 type Members = Record<string, unknown>;
 
@@ -57,31 +51,27 @@ export class AvroValueBuilder implements AvroBuilder<unknown> {
   }
 
   union(value: unknown, branch: AvroType, type: AvroUnion): unknown {
-    return isPlainBranch(branch, type, this.view) ? value : { [branchName(branch)]: value };
+    const isPlain =
+      branch.kind === 'null' || (this.view.namesBranches !== true && planOf(type).soleIndex >= 0);
+    return isPlain ? value : { [branchName(branch)]: value };
   }
 
   private integer(written: number | bigint, writer: NonUnion, reader: NonUnion): unknown {
     const logical = logicalTypeOf(reader);
     const value = logical === null ? written : inReaderUnit(written, writer, reader);
-    const text = this.view.hasNumericTimes === true ? null : logical?.format(BigInt(value));
+    const text = this.view.hasNumericTimes === true ? null : logical?.format(value);
     if (typeof text === 'string') return text.slice(1, -1);
     return Number.isSafeInteger(Number(value)) ? Number(value) : value;
   }
-}
-
-/** Returns whether the view shows a union's value without the name of its branch. */
-export function isPlainBranch(branch: AvroType, union: AvroUnion, view: View): boolean {
-  if (branch.kind === 'null') return true;
-  return view !== 'encoded' && view.namesBranches !== true && soleBranch(union) !== null;
 }
 
 /** Converts a date or time whose unit differs between the schemas. Throws if the reader's unit cannot hold it. */
 function inReaderUnit(value: number | bigint, writer: NonUnion, reader: NonUnion): number | bigint {
   const [written, wanted] = [logicalTypeOf(writer), logicalTypeOf(reader)!];
   if (written === null || written === wanted) return value;
-  const text = written.format(BigInt(value));
+  const text = written.format(value);
   const converted = text === null ? undefined : wanted.parse(text.slice(1, -1));
-  if (converted instanceof JsonNumber) return BigInt(converted.text);
+  if (typeof converted === 'bigint') return converted;
   throw new InvalidRecordError(`expected ${wanted.expected}, found ${text ?? value}`);
 }
 

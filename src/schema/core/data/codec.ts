@@ -4,6 +4,9 @@ import { InvalidRecordError } from '../parsed-schema.ts';
 import type { ValueType } from './value-type.ts';
 import type { NaturalView, View } from './view.ts';
 
+/** JSON text, or its bytes in valid UTF-8. */
+export type JsonSource = string | Buffer;
+
 /** Receives a message about valid input that its sender may have meant otherwise. */
 export type Warn = (message: string) => void;
 
@@ -15,9 +18,11 @@ export type DataCodec = {
   /** The name that RecordNameStrategy uses for the subject, or null if the schema has none. */
   readonly recordName: string | null;
   /** Encodes JSON text. The default view is `encoded`. */
-  encode(json: string, view?: View, warn?: Warn): Buffer;
+  encode(json: JsonSource, view?: View, warn?: Warn): Buffer;
   /** Returns JSON on one line, in which numbers keep all their digits. The default view is `encoded`. */
   decode(payload: Buffer, view?: View): string;
+  /** Returns the result of `decode` as UTF-8. */
+  decodeToUtf8(payload: Buffer, view: View): Buffer;
   /** Encodes a JavaScript value, which may contain `bigint`s, `Date`s, `Map`s and `Uint8Array`s. */
   encodeValue(value: unknown, view: NaturalView): Buffer;
   /**

@@ -22,21 +22,33 @@ export class DataReader extends ByteReader {
     return schemaMismatchError('the record ends too early');
   }
 
-  /** Reads a 64-bit zigzag varint. Returns a number if it has up to four bytes, and a `bigint` otherwise. */
-  zigzag(): number | bigint {
-    let low = 0;
-    for (let shift = 0; shift < 28; shift += 7) {
+  /** Reads an unsigned varint of 64 bits. Returns a number if it is a safe integer, and a `bigint` otherwise. */
+  varint(): number | bigint {
+    const first = this.byte();
+    if (first < 0x80) return first;
+    let low = first & 0x7f;
+    for (let shift = 7; shift < 28; shift += 7) {
       const byte = this.byte();
       low |= (byte & 0x7f) << shift;
-      if (byte < 0x80) return (low >>> 1) ^ -(low & 1);
+      if (byte < 0x80) return low;
     }
-    let bits = BigInt(low);
-    for (let shift = 28n; shift < 70n; shift += 7n) {
+    let high = 0;
+    for (let unit = 1; unit < 2 ** 42; unit *= 0x80) {
       const byte = this.byte();
-      bits |= BigInt(byte & 0x7f) << shift;
-      if (byte < 0x80) return BigInt.asIntN(64, (bits >> 1n) ^ -(bits & 1n));
+      high += (byte & 0x7f) * unit;
+      if (byte >= 0x80) continue;
+      if (high < 2 ** 25) return high * 2 ** 28 + low;
+      return BigInt.asUintN(64, (BigInt(high) << 28n) | BigInt(low));
     }
     throw schemaMismatchError('a varint is longer than ten bytes');
+  }
+
+  /** Reads a zigzag varint of 64 bits. Returns a `bigint` if it has more than 52 bits and a sign. */
+  zigzag(): number | bigint {
+    const bits = this.varint();
+    if (typeof bits === 'bigint') return (bits >> 1n) ^ -(bits & 1n);
+    if (bits < 2 ** 30) return (bits >> 1) ^ -(bits & 1);
+    return (bits & 1) === 0 ? bits / 2 : -(bits + 1) / 2;
   }
 
   length(): number {
@@ -55,10 +67,21 @@ export class DataReader extends ByteReader {
     return this.text(this.length());
   }
 
-  /** Checks that `count` more items are plausible for the size of the data. Call it before reading them. */
-  expectItems(count: number): void {
-    this.itemsLeft -= count;
+  /** Reads an index below `count`. */
+  choice(count: number, what: string): number {
+    const index = this.length();
+    if (index < count) return index;
+    throw schemaMismatchError(`no such ${what}`);
+  }
+
+  /** Reads the number of items in the next block of an Avro array or map. The last block is empty. */
+  blockCount(): number {
+    const count = Number(this.zigzag());
+    // A negative count is followed by the block's size in bytes.
+    if (count < 0) this.zigzag();
+    this.itemsLeft -= Math.abs(count);
     if (this.itemsLeft < 0) throw schemaMismatchError('there are more items than bytes');
+    return Math.abs(count);
   }
 
   end(): void {

@@ -7,8 +7,8 @@ import { isJsonObject } from '../../../base/json/lossless-json.ts';
 import { compileJsonValidator, type JsonValidator } from '../json/validation/json-validator.ts';
 import { InvalidRecordError, type NamedSchema } from '../parsed-schema.ts';
 import { parseSchemaJson } from '../schema-json.ts';
-import type { DataCodec } from './codec.ts';
-import { errorAt } from './input-node.ts';
+import type { DataCodec, JsonSource } from './codec.ts';
+import { errorAt } from './input/input-node.ts';
 import { describeJsonSchema } from './json-value-type.ts';
 
 export function openJsonCodec(text: string, references: readonly NamedSchema[]): DataCodec {
@@ -16,9 +16,9 @@ export function openJsonCodec(text: string, references: readonly NamedSchema[]):
   const title = isJsonObject(schema) ? schema.get('title') : undefined;
   // The validator is compiled lazily, because only encoding needs it.
   let validate: JsonValidator | null = null;
-  const encode = (json: string): Buffer => {
+  const encode = (json: JsonSource): Buffer => {
     validate ??= compile(text, references);
-    const data = withoutByteOrderMark(json);
+    const data = withoutByteOrderMark(json.toString());
     const problem = validate(parse(data), data.length);
     if (problem !== null) throw new InvalidRecordError(problem);
     return Buffer.from(compactJson(data));
@@ -28,14 +28,17 @@ export function openJsonCodec(text: string, references: readonly NamedSchema[]):
     encode,
     encodeValue: (value) => encode(stringify(value)),
     decodeValue: (bytes) => parse(withoutByteOrderMark(bytes.toString('utf8')), parseWithBigInts),
-    decode(bytes) {
-      const data = withoutByteOrderMark(bytes.toString('utf8'));
-      parse(data);
-      return compactJson(data);
-    },
+    decode,
+    decodeToUtf8: (bytes) => Buffer.from(decode(bytes)),
     messageNameOf: () => null,
     valueType: () => describeJsonSchema(schema, references),
   };
+}
+
+function decode(bytes: Buffer): string {
+  const data = withoutByteOrderMark(bytes.toString('utf8'));
+  parse(data);
+  return compactJson(data);
 }
 
 /**

@@ -57,7 +57,10 @@ export class MessageIndexes {
    * @throws InvalidRecordError
    */
   read(from: DataReader): DescMessage {
-    const [top, ...nested] = readIndexes(from);
+    const indexes = readIndexes(from);
+    const outer = indexes.length === 1 ? this.file.messages[indexes[0]!] : undefined;
+    if (outer !== undefined) return outer;
+    const [top, ...nested] = indexes;
     const follow = (numbering: Numbering): DescMessage | undefined => {
       let type: DescMessage | undefined = this.file.messages[top!];
       for (const index of nested) type &&= numbering(type)[index];

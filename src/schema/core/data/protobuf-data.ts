@@ -4,17 +4,15 @@
  */
 import { InvalidRecordError, type NamedSchema } from '../parsed-schema.ts';
 import { compileProto } from '../protobuf/compile.ts';
-import {
-  type DescMessage,
-  type FileRegistry,
-  type JsonValue,
-  loadProtobuf,
-} from '../protobuf/protobuf-runtime.ts';
-import { ByteWriter } from './byte-writer.ts';
-import { type DataCodec, parseData, withNestingLimit } from './codec.ts';
+import type { DescMessage, FileRegistry } from '../protobuf/protobuf-runtime.ts';
+import type { DataCodec, JsonSource } from './codec.ts';
 import { DataReader } from './data-reader.ts';
+import { encoded, type Input } from './input/input.ts';
+import type { Token } from './input/json-scanner.ts';
 import { type IndexedMessage, MessageIndexes, writeIndexes } from './message-indexes.ts';
-import { toProtoJson } from './protobuf-input.ts';
+import { ProtobufEncoder } from './protobuf/protobuf-encoder.ts';
+import { type MessagePlan, planOf } from './protobuf/protobuf-plan.ts';
+import { printProtobuf, readProtobuf } from './protobuf/protobuf-text.ts';
 import { describeMessage } from './protobuf-value-type.ts';
 import type { ValueType } from './value-type.ts';
 import type { NaturalView } from './view.ts';
@@ -24,6 +22,7 @@ export class ProtobufCodec implements DataCodec {
   private readonly registry: FileRegistry;
   private readonly messages: MessageIndexes;
   private readonly written: IndexedMessage;
+  private readonly plan: MessagePlan;
 
   /** @param messageName The message that is written, with or without its package. Null selects the first message. */
   constructor(text: string, references: readonly NamedSchema[], messageName: string | null) {
@@ -31,22 +30,28 @@ export class ProtobufCodec implements DataCodec {
     this.registry = linker.registry();
     this.messages = new MessageIndexes(source, this.registry.getFile(source.descriptor.name)!);
     this.written = this.messages.select(messageName);
+    this.plan = planOf(this.written.type, this.registry);
     this.recordName = this.written.type.typeName;
   }
 
-  encode(json: string): Buffer {
-    return this.encodeValue(parseData(json));
+  encode(json: JsonSource): Buffer {
+    return this.write(this.plan, (input) => input.parse(json));
   }
 
   decode(payload: Buffer): string {
+    return this.decodeToUtf8(payload).toString();
+  }
+
+  decodeToUtf8(payload: Buffer): Buffer {
     const from = new DataReader(payload);
-    return JSON.stringify(this.read(this.messages.read(from), from));
+    const type = this.messages.read(from);
+    return printProtobuf(type === this.plan.type ? this.plan : planOf(type, this.registry), from);
   }
 
   findMessage(json: string): string | undefined {
     const fits = (type: DescMessage): boolean => {
       try {
-        this.write({ type, indexes: [] }, parseData(json));
+        this.write(planOf(type, this.registry), (input) => input.parse(json));
         return true;
       } catch (error) {
         if (error instanceof InvalidRecordError) return false;
@@ -57,24 +62,21 @@ export class ProtobufCodec implements DataCodec {
   }
 
   encodeValue(value: unknown): Buffer {
-    return this.write(this.written, value);
+    return this.write(this.plan, (input) => input.add(value));
   }
 
-  private write({ type, indexes }: IndexedMessage, value: unknown): Buffer {
-    const { fromJson, toBinary } = loadProtobuf();
-    const { registry } = this;
-    const json = withNestingLimit(() => toProtoJson(type, value, registry));
-    const out = new ByteWriter();
-    writeIndexes(out, indexes);
-    out.bytes(asRecordError(type, () => toBinary(type, fromJson(type, json, { registry }))));
-    return out.toBuffer();
+  private write(plan: MessagePlan, read: (input: Input) => Token): Buffer {
+    return encoded((input, out) => {
+      writeIndexes(out, this.written.indexes);
+      new ProtobufEncoder(input, out).message(plan, read(input));
+    });
   }
 
   /** The writer's schema only identifies the message type: Protobuf's wire format is the same in every version. */
   decodeValue(payload: Buffer, _view: NaturalView, writer: DataCodec): unknown {
     const from = new DataReader(payload);
     const { typeName } = (writer as ProtobufCodec).messages.read(from);
-    if (typeName === this.recordName) return this.read(this.written.type, from);
+    if (typeName === this.recordName) return readProtobuf(this.plan, from);
     throw new InvalidRecordError(`the message is ${typeName}, not ${this.recordName}`);
   }
 
@@ -87,19 +89,5 @@ export class ProtobufCodec implements DataCodec {
     return describeMessage(
       payload ? this.messages.read(new DataReader(payload)) : this.written.type,
     );
-  }
-
-  private read(type: DescMessage, from: DataReader): JsonValue {
-    const { fromBinary, toJson } = loadProtobuf();
-    const options = { registry: this.registry, alwaysEmitImplicit: true };
-    return asRecordError(type, () => toJson(type, fromBinary(type, from.rest()), options));
-  }
-}
-
-function asRecordError<Result>(type: DescMessage, convert: () => Result): Result {
-  try {
-    return convert();
-  } catch (error) {
-    throw new InvalidRecordError(`not a valid ${type.typeName}: ${(error as Error).message}`);
   }
 }

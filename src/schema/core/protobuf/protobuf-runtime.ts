@@ -6,6 +6,7 @@ import type * as Descriptors from '@bufbuild/protobuf/wkt';
 import { loadPackage } from '../../../base/load-package.ts';
 
 export type {
+  DescEnum,
   DescExtension,
   DescField,
   DescFile,

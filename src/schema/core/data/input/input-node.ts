@@ -2,15 +2,17 @@
  * Presents an encoder's input one level at a time, whether it is parsed JSON or a JavaScript value. Whatever
  * `JSON.stringify` would change silently, such as NaN or a `Set`, is either kept or refused.
  */
-import { significantDigits } from '../../../base/json/exact-json.ts';
-import { JsonNumber } from '../../../base/json/lossless-json.ts';
-import { excerpt } from '../../../base/text/excerpt.ts';
-import { hasLoneSurrogate } from '../../../base/text/lone-surrogate.ts';
-import { InvalidRecordError } from '../parsed-schema.ts';
+import { significantDigits } from '../../../../base/json/exact-json.ts';
+import { JsonNumber } from '../../../../base/json/lossless-json.ts';
+import { excerpt } from '../../../../base/text/excerpt.ts';
+import { hasLoneSurrogate } from '../../../../base/text/lone-surrogate.ts';
+import { InvalidRecordError } from '../../parsed-schema.ts';
 
 export type InputNode = InputScalar | readonly unknown[] | InputObject;
 export type InputScalar = null | boolean | string | JsonNumber | Uint8Array | InputDate;
 export type InputObject = ReadonlyMap<string, unknown>;
+/** The path of a value, or something that works it out when an error needs it. */
+export type Place = string | { readonly path: string };
 
 /** The number of significant digits that every double keeps. */
 const DOUBLE_DIGITS = 15;
@@ -30,7 +32,7 @@ export class InputDate {
   }
 }
 
-export function inputNode(value: unknown, path: string): InputNode {
+export function inputNode(value: unknown, path: Place): InputNode {
   if (value === null || value === undefined) return null;
   if (typeof value === 'string' || typeof value === 'boolean') return value;
   if (typeof value === 'number') return new Double(Object.is(value, -0) ? '-0' : String(value));
@@ -65,7 +67,7 @@ export function isInputObject(node: InputNode): node is InputObject {
 }
 
 /** Throws for a JavaScript number with so many digits that it has probably been rounded. Call it for exact types. */
-export function checkExact(node: InputNode, path: string): void {
+export function checkExact(node: InputNode, path: Place): void {
   if (!(node instanceof Double) || Number.isSafeInteger(node.value)) return;
   if (significantDigits(node.text).length <= DOUBLE_DIGITS) return;
   const remedy = Number.isInteger(node.value) ? 'use a bigint' : 'round it, or use a string';
@@ -73,7 +75,7 @@ export function checkExact(node: InputNode, path: string): void {
 }
 
 /** Returns the text, or throws if UTF-8 cannot represent it. */
-export function wellFormed(text: string, path: string): string {
+export function wellFormed(text: string, path: Place): string {
   if (!hasLoneSurrogate(text)) return text;
   throw unexpected('a string without lone surrogates', text, path);
 }
@@ -82,7 +84,8 @@ export function fieldPath(path: string, name: string): string {
   return path === '' ? name : `${path}.${name}`;
 }
 
-export function errorAt(path: string, problem: string): InvalidRecordError {
+export function errorAt(place: Place, problem: string): InvalidRecordError {
+  const path = typeof place === 'string' ? place : place.path;
   return new InvalidRecordError(path === '' ? problem : `${path}: ${problem}`);
 }
 
@@ -90,7 +93,7 @@ export function errorAt(path: string, problem: string): InvalidRecordError {
 export function unexpected(
   expected: string,
   found: unknown,
-  path: string,
+  path: Place,
   detail: string = '',
 ): InvalidRecordError {
   return errorAt(
@@ -112,7 +115,7 @@ function preview(value: unknown, depth: number): string {
   return `{${first(node).map(([name, it]) => `${JSON.stringify(name)}:${preview(it, depth + 1)}`)}}`;
 }
 
-function checkedKeys(map: ReadonlyMap<unknown, unknown>, path: string): InputObject {
+function checkedKeys(map: ReadonlyMap<unknown, unknown>, path: Place): InputObject {
   for (const key of map.keys()) {
     if (typeof key !== 'string') throw unexpected('strings as the keys of a Map', key, path);
   }
