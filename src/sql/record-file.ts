@@ -52,7 +52,7 @@ export class RecordFile {
       else columns.key.setText(row, this.textOf(key));
     }
     if (value !== null) {
-      if (readsUtf8 && type === undefined && this.matcher.matches(value)) {
+      if (readsUtf8 && this.matcher.matches(value, type)) {
         columns.value.setUtf8(row, value);
         this.objectCount++;
       } else this.appendParsedValue(record, this.textOf(value), type);

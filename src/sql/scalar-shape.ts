@@ -83,10 +83,17 @@ export class ScalarShape {
     return this.kind === 'DOUBLE';
   }
 
+  get isTimeOfDay(): boolean {
+    return this.kind === 'TIME';
+  }
+
   /** Returns true only if adding a BIGINT, or a fraction of at most 15 digits, would change nothing. */
-  holdsNumber(wholeDigits: number, scale: number): boolean {
+  holdsNumber(wholeDigits: number, scale: number, declared: ValueType | undefined): boolean {
     if (this.kind !== 'EXACT') return this.isDouble || (this.isText && this.hasNumbers);
-    return wholeDigits <= this.wholeDigits && scale <= Math.min(this.scale, GUESSED_SCALE_MAX);
+    if (declared?.kind === 'float' || wholeDigits > this.wholeDigits) return false;
+    if (declared?.kind !== 'decimal' || declared.scale === null)
+      return scale <= Math.min(this.scale, GUESSED_SCALE_MAX);
+    return this.isDecimal && Math.max(scale, declared.scale) <= this.scale;
   }
 
   /** Returns true only if the text is a date or timestamp, and adding it would change nothing. */

@@ -6,8 +6,9 @@
  * that DuckDB's parser rounds none of its numbers. In any doubt the matcher declines, and the caller parses the value.
  */
 import { isUtf8 } from 'node:buffer';
+import type { ValueType } from '../schema/core/data/value-type.ts';
 import type { ScalarShape } from './scalar-shape.ts';
-import type { ValueShape } from './value-shape.ts';
+import { memberType, type ValueShape } from './value-shape.ts';
 
 /** The methods that read a value return the position after it, or this. No byte is at this position. */
 const NO_MATCH = -1;
@@ -39,6 +40,8 @@ const FALSE = Buffer.from('false');
 /** A place in a document, with the members that came first in it and next after it the last time. */
 class Place {
   readonly shape: ValueShape;
+  /** The type that the value's schema gives the place. */
+  readonly declared: ValueType | undefined;
   /** The member's name as JSON. Comparing it is much cheaper than decoding a name and looking it up. */
   readonly name: Buffer;
   readonly members: Map<string, Place> = new Map();
@@ -46,8 +49,9 @@ class Place {
   first: Place | null = null;
   next: Place | null = null;
 
-  constructor(shape: ValueShape, name = '') {
+  constructor(shape: ValueShape, declared: ValueType | undefined, name = '') {
     this.shape = shape;
+    this.declared = declared;
     this.name = Buffer.from(JSON.stringify(name));
   }
 
@@ -55,28 +59,36 @@ class Place {
   member(name: string): Place | null {
     const shape = this.shape.fields.get(name);
     if (shape === undefined) return null;
-    if (!this.members.has(name)) this.members.set(name, new Place(shape, name));
+    if (!this.members.has(name))
+      this.members.set(name, new Place(shape, memberType(this.declared, name), name));
     return this.members.get(name)!;
   }
 }
 
 export class ShapeMatcher {
   private readonly root: Place;
+  private readonly typedRoots: WeakMap<ValueType, Place> = new WeakMap();
   private bytes: Buffer = NULL;
   private isAscii = true;
 
   /** The shape may grow between two calls of `matches`. */
   constructor(shape: ValueShape) {
-    this.root = new Place(shape);
+    this.root = new Place(shape, undefined);
   }
 
-  matches(bytes: Buffer): boolean {
+  /** `type` is the type of the value according to its schema. */
+  matches(bytes: Buffer, type?: ValueType): boolean {
     this.bytes = bytes;
     this.isAscii = true;
     const start = skipSpace(bytes, 0);
     if (byteAt(bytes, start) !== OPEN_BRACE) return false;
-    const end = this.value(start, this.root, 0);
+    const end = this.value(start, type === undefined ? this.root : this.rootOf(type), 0);
     return skipSpace(bytes, end) === bytes.length && (this.isAscii || isUtf8(bytes));
+  }
+
+  private rootOf(type: ValueType): Place {
+    const known = this.typedRoots.get(type);
+    return known ?? this.typedRoots.set(type, new Place(this.root.shape, type)).get(type)!;
   }
 
   /** `given` is null inside a value of the type JSON, where any valid JSON matches. */
@@ -95,10 +107,12 @@ export class ShapeMatcher {
     const scalars = place === null ? null : place.shape.scalars;
     if (first === QUOTE) {
       const end = this.string(at);
-      if (end === NO_MATCH || scalars === null || scalars.isText) return end;
-      return scalars.holdsTime(bytes.toString('latin1', at + 1, end - 1)) ? end : NO_MATCH;
+      return end === NO_MATCH || place === null || holdsString(place, bytes, at + 1, end - 1)
+        ? end
+        : NO_MATCH;
     }
-    if (first !== TRUE[0] && first !== FALSE[0]) return matchNumber(bytes, at, scalars);
+    if (first !== TRUE[0] && first !== FALSE[0])
+      return matchNumber(bytes, at, scalars, place?.declared);
     if (scalars !== null && !scalars.isBoolean && !scalars.isText) return NO_MATCH;
     return skipLiteral(bytes, at, first === TRUE[0] ? TRUE : FALSE);
   }
@@ -133,7 +147,7 @@ export class ShapeMatcher {
     const { bytes } = this;
     if (place !== null) {
       if (place.shape.type !== 'LIST') return NO_MATCH;
-      place.element ??= new Place(place.shape.element!);
+      place.element ??= new Place(place.shape.element!, memberType(place.declared, ''));
     }
     let at = skipSpace(bytes, start + 1);
     if (byteAt(bytes, at) === CLOSE_BRACKET) return at + 1;
@@ -161,8 +175,34 @@ export class ShapeMatcher {
   }
 }
 
+function holdsString(
+  { shape, declared }: Place,
+  bytes: Buffer,
+  start: number,
+  end: number,
+): boolean {
+  const { scalars } = shape;
+  switch (declared?.kind) {
+    case 'float':
+      return scalars.isDouble;
+    case 'integer':
+      return matchNumber(bytes, start, scalars, declared) === end;
+    case 'time':
+      return scalars.isText || scalars.isTimeOfDay;
+    case 'text':
+      return scalars.isText;
+    default:
+      return scalars.isText || scalars.holdsTime(bytes.toString('latin1', start, end));
+  }
+}
+
 /** Matches a number without an exponent. With an exponent, the caller finds no delimiter after it. */
-function matchNumber(bytes: Buffer, start: number, scalars: ScalarShape | null): number {
+function matchNumber(
+  bytes: Buffer,
+  start: number,
+  scalars: ScalarShape | null,
+  declared: ValueType | undefined,
+): number {
   const first = byteAt(bytes, start) === MINUS ? start + 1 : start;
   const isBelowOne = byteAt(bytes, first) === ZERO;
   const point = isBelowOne ? first + 1 : skipDigits(bytes, first);
@@ -170,7 +210,9 @@ function matchNumber(bytes: Buffer, start: number, scalars: ScalarShape | null):
   const wholeDigits = isBelowOne ? 0 : point - first;
   if (byteAt(bytes, point) !== POINT) {
     const isBigint = wholeDigits + (bytes[first] === NINE ? 1 : 0) <= BIGINT_DIGITS;
-    return scalars === null || (isBigint && scalars.holdsNumber(wholeDigits, 0)) ? point : NO_MATCH;
+    return scalars === null || (isBigint && scalars.holdsNumber(wholeDigits, 0, declared))
+      ? point
+      : NO_MATCH;
   }
   const end = skipDigits(bytes, point + 1);
   if (end === point + 1) return NO_MATCH;
@@ -180,7 +222,9 @@ function matchNumber(bytes: Buffer, start: number, scalars: ScalarShape | null):
   }
   let last = end - 1;
   while (bytes[last] === ZERO) last--;
-  return scalars === null || scalars.holdsNumber(wholeDigits, last - point) ? end : NO_MATCH;
+  return scalars === null || scalars.holdsNumber(wholeDigits, last - point, declared)
+    ? end
+    : NO_MATCH;
 }
 
 /** Returns -1 outside the bytes. V8 deoptimizes a function that reads there. */

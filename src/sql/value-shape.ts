@@ -124,7 +124,7 @@ export class ValueShape {
 /** The types of the members of each nested type. The items of a list or map have the empty name. */
 const membersByType: WeakMap<ValueType, ReadonlyMap<string | null, ValueType>> = new WeakMap();
 
-function memberType(type: ValueType | undefined, name: string): ValueType | undefined {
+export function memberType(type: ValueType | undefined, name: string): ValueType | undefined {
   if (type === undefined) return undefined;
   let members = membersByType.get(type);
   if (members === undefined) {

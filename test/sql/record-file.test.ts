@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DuckDBInstance } from '@duckdb/node-api';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { Prng } from '../../src/base/prng.ts';
 import type { FetchedRecord } from '../../src/client/consumer/fetched-batch.ts';
 import { ANY, type ValueType } from '../../src/schema/core/data/value-type.ts';
@@ -14,10 +14,14 @@ import { byTier } from '../support/tier.ts';
 
 const EMPTY = { topic: 't', partition: 0, offset: 0, timestamp: 0, key: null, value: null };
 
-function write(records: readonly Partial<FetchedRecord>[], type?: ValueType) {
+function write(
+  records: readonly Partial<FetchedRecord>[],
+  types: readonly (ValueType | undefined)[] = [],
+) {
   const parts: Buffer[] = [];
   const file = new RecordFile((bytes) => parts.push(Buffer.from(bytes)), 'utf8');
-  for (const it of records) file.append({ ...EMPTY, headers: [], ...it } as FetchedRecord, type);
+  for (const [at, it] of records.entries())
+    file.append({ ...EMPTY, headers: [], ...it } as FetchedRecord, types[at]);
   file.finish();
   return { file, bytes: Buffer.concat(parts) };
 }
@@ -154,6 +158,7 @@ const FAMILIES = [
   '"2026-01-31T13:05:00" "2026-01-31T24:00:01" "2026-01-31T13:05:60" "2026-01-31T13:05:00." "2026-01-31"',
   '"2026-01-31T13:05:00Z" "2026-01-31T13:05:00.0000001Z" "2026-01-31T13:05:00.50+02:00" "2026-01-31T13:05:00+25:00" "2300-01-01T00:00:00Z"',
   'true false null tru nul',
+  '"7" "-42" "100" "9223372036854775807" "18446744073709551615" "1.25" "NaN" "13:05:00.000"',
 ].map((family) => family.split(' '));
 const NAMES = ['"a"', '"A"', '"ab"', '"\\u0061"', '"é"', '""', '"__proto__"'];
 const MARKS = Buffer.from('{}[]",:\\ \t\n\v\0-.0e\x80\xc3\xff', 'latin1');
@@ -188,14 +193,41 @@ function randomValues(random: Prng): Buffer[] {
   });
 }
 
+const DECLARED: readonly ValueType[] = [
+  ANY,
+  ...(['integer', 'float', 'text', 'time', 'date', 'timestamp'] as const).map((kind) => ({ kind })),
+  ...[null, 0, 2, 10].map((scale) => ({ kind: 'decimal', scale }) as const),
+];
+
+/** Returns a type that gives all scalars at one depth the same declared type. */
+function randomType(random: Prng): ValueType {
+  const items = random.chance(0.3) ? randomType(random) : DECLARED[random.below(DECLARED.length)]!;
+  return { kind: 'map', items: () => items };
+}
+
 it('writes the same file and view whether values are matched or parsed', () => {
-  for (let seed = 0; seed < byTier(1000, 20_000); seed++) {
-    const records = randomValues(new Prng(seed)).map((value) => ({ value }));
-    // A value with a declared type is always parsed, and ANY declares nothing about it.
-    const [matched, parsed] = [undefined, ANY].map((type) => {
-      const { file, bytes } = write(records, type);
+  for (let seed = 0; seed < byTier(2000, 40_000); seed++) {
+    const random = new Prng(seed);
+    const records = randomValues(random).map((value) => ({ value }));
+    // The versions of a schema may declare different types for a field.
+    const versions = seed % 2 === 0 ? [] : [randomType(random), randomType(random)];
+    const types = records.map(() => versions[random.chance(0.8) ? 0 : 1]);
+    const outcome = () => {
+      const { file, bytes } = write(records, types);
       return [topicViewSql('t', 't', file.shape).sql, file.notes(), bytes.toString('latin1')];
-    });
+    };
+    const matched = outcome();
+    const declining = vi.spyOn(ShapeMatcher.prototype, 'matches').mockReturnValue(false);
+    const parsed = outcome();
+    declining.mockRestore();
     expect(matched, `seed ${seed}`).toEqual(parsed);
   }
+});
+
+it('does not parse a second value of a schema', () => {
+  const value = Buffer.from('{"a":"12","b":"-3"}');
+  const type: ValueType = { kind: 'map', items: () => ({ kind: 'integer' }) };
+  const matcher = new ShapeMatcher(write([{ value }], [type]).file.shape);
+  expect(matcher.matches(value, type)).toBe(true);
+  expect(matcher.matches(value)).toBe(false);
 });
