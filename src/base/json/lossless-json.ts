@@ -23,7 +23,7 @@ export class JsonNumber {
 }
 
 /** The maximum nesting depth. Real schemas have a few dozen levels at most. */
-const LEVELS_MAX = 500;
+export const LEVELS_MAX = 500;
 
 const SPACE = 0x20;
 const QUOTE = 0x22;

@@ -32,37 +32,38 @@ func (r Record) InPartition(partition int32) Record {
 
 // MarshalJSON returns the record in the form of the testing API.
 func (r Record) MarshalJSON() ([]byte, error) {
-	fields := map[string]any{}
-	for name, data := range map[string]any{"key": r.Key, "value": r.Value} {
-		if raw, isBinary := binary(data); isBinary {
-			fields[name+"Base64"] = raw
-		} else {
-			fields[name] = data
-		}
-	}
-	headers := map[string][]headerBytes{}
+	fields := struct {
+		Key         *any                     `json:"key,omitempty"`
+		KeyBase64   *[]byte                  `json:"keyBase64,omitempty"`
+		Value       *any                     `json:"value,omitempty"`
+		ValueBase64 *[]byte                  `json:"valueBase64,omitempty"`
+		Headers     map[string][]headerBytes `json:"headers,omitempty"`
+		Partition   *int32                   `json:"partition,omitempty"`
+		Timestamp   *int64                   `json:"timestamp,omitempty"`
+	}{Headers: map[string][]headerBytes{}, Partition: r.Partition}
+	fields.Key, fields.KeyBase64 = jsonOrBytes(r.Key)
+	fields.Value, fields.ValueBase64 = jsonOrBytes(r.Value)
 	for name, values := range r.Headers {
 		for _, value := range values {
-			headers[name] = append(headers[name], headerBytes{Base64: append([]byte{}, value...)})
+			fields.Headers[name] = append(fields.Headers[name], headerBytes{Base64: append([]byte{}, value...)})
 		}
 	}
-	fields["headers"] = headers
-	if r.Partition != nil {
-		fields["partition"] = *r.Partition
-	}
 	if !r.Timestamp.IsZero() {
-		fields["timestamp"] = r.Timestamp.UnixMilli()
+		timestamp := r.Timestamp.UnixMilli()
+		fields.Timestamp = &timestamp
 	}
 	return json.Marshal(fields)
 }
 
-// binary returns the bytes of a key or value that a JSON string cannot carry.
-func binary(data any) ([]byte, bool) {
+// jsonOrBytes returns a key or value itself, or else its bytes if a JSON string cannot carry them.
+func jsonOrBytes(data any) (*any, *[]byte) {
 	if text, isText := data.(string); isText && !utf8.ValidString(text) {
-		return []byte(text), true
+		data = []byte(text)
 	}
-	raw, isRaw := data.([]byte)
-	return raw, isRaw
+	if raw, isRaw := data.([]byte); isRaw {
+		return nil, &raw
+	}
+	return &data, nil
 }
 
 // StoredRecord is a record that was read from a topic.

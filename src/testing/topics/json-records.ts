@@ -6,11 +6,17 @@ import { inspect, isDeepStrictEqual } from 'node:util';
 import { JsonText, parseExactly } from '../../base/json/exact-json.ts';
 import { isObject } from '../../base/json/is-object.ts';
 import { compactJson, jsonMembers } from '../../base/json/json-members.ts';
-import { findJsonError } from '../../base/json/lossless-json.ts';
+import { findJsonError, LEVELS_MAX } from '../../base/json/lossless-json.ts';
 import { findLostField } from '../../base/json/lost-field.ts';
 import { hasLoneSurrogate } from '../../base/text/lone-surrogate.ts';
 import type { NewRecord } from './record-types.ts';
-import { checkIsRecord, headersByName, type ReadRecord, textOf } from './records.ts';
+import {
+  checkIsRecord,
+  type DecodedPart,
+  headersByName,
+  type ReadRecord,
+  textOf,
+} from './records.ts';
 import type { TestTopic } from './topic-types.ts';
 
 type Fields = { [name: string]: unknown };
@@ -65,8 +71,7 @@ export function recordsFromJson(records: readonly unknown[], json: string): NewR
 export function recordFromJson(record: unknown, json: string): NewRecord {
   checkIsRecord(record);
   const given = record as Fields;
-  const { keyBase64: _key, valueBase64: _value, ...rest } = given;
-  const { keySchemaId: _keyId, valueSchemaId: _valueId, ...fields } = rest;
+  const { keyBase64: _k, valueBase64: _v, keySchemaId: _ki, valueSchemaId: _vi, ...fields } = given;
   const texts = memberTexts(json);
   fields['key'] = partOf(given, 'key', texts.get('key'));
   fields['value'] = partOf(given, 'value', texts.get('value'));
@@ -98,17 +103,22 @@ export function recordToJson({ stored, key, value }: ReadRecord): string {
   const headers = Object.entries(headersByName(stored.headers)).map(([name, it]) => {
     return [name, Array.isArray(it) ? it.map(shown) : shown(it)];
   });
-  const head = JSON.stringify({ topic, partition, offset, timestamp });
-  const tail = JSON.stringify({
-    headers: Object.fromEntries(headers),
-    keyBase64: stored.key?.toString('base64') ?? null,
-    valueBase64: stored.value?.toString('base64') ?? null,
-    keySchemaId: key?.schemaId,
-    valueSchemaId: value?.schemaId,
-  });
   const keyJson = key?.json ?? partToJson('key', stored.key);
   const valueJson = value?.json ?? partToJson('value', stored.value);
-  return `${head.slice(0, -1)},"key":${keyJson},"value":${valueJson},${tail.slice(1)}`;
+  return (
+    `{"topic":${JSON.stringify(topic)},"partition":${partition},"offset":${offset},"timestamp":${timestamp},` +
+    `"key":${keyJson},"value":${valueJson},"headers":${JSON.stringify(Object.fromEntries(headers))},` +
+    `"keyBase64":${base64Json(stored.key)},"valueBase64":${base64Json(stored.value)}` +
+    `${idField('key', key)}${idField('value', value)}}`
+  );
+}
+
+function base64Json(bytes: Buffer | null): string {
+  return bytes === null ? 'null' : `"${bytes.toString('base64')}"`;
+}
+
+function idField(part: 'key' | 'value', decoded: DecodedPart | null): string {
+  return decoded?.schemaId === undefined ? '' : `,"${part}SchemaId":${decoded.schemaId}`;
 }
 
 /** Returns a key or value for the test helpers: bytes, a string, JSON text, null, or undefined if it is absent. */
@@ -125,7 +135,7 @@ function partOf(record: Fields, part: 'key' | 'value', json: string | undefined)
   }
   if (json === undefined) return record[`${part}Base64`];
   if (data === null || typeof data === 'string') return encodable(data, part);
-  const tooDeep = findJsonError(json);
+  const tooDeep = json.length > LEVELS_MAX ? findJsonError(json) : null;
   if (tooDeep !== null) throw new TypeError(tooDeep);
   // Languages escape different characters, and must all store the same bytes.
   const normalize = (escaped: string): string =>

@@ -53,5 +53,8 @@ export async function run(bench) {
     }
   }
   report.note("A command's time includes its startup, and not the broker's work.");
+  report.note(
+    'In sliding windows, each record updates seven windows, and each update goes to a changelog.',
+  );
   return report;
 }
