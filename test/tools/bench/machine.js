@@ -1,7 +1,7 @@
 // Reads figures from the operating system: a process's CPU time and memory, a directory's size, and the machine's
 // description.
 import { spawnSync } from 'node:child_process';
-import { lstatSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, lstatSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism, cpus, release, totalmem } from 'node:os';
 import { join } from 'node:path';
 import { CURRENT_KAFKA } from '../../support/kafka-releases.js';
@@ -99,10 +99,16 @@ export function treeMegabytes(pid) {
   }
 }
 
-/** Like `exactCpuSeconds`, for a process and its running descendants. Any thread may have started a child. */
-export function treeCpuSeconds(pid) {
-  const children = readdirSync(`/proc/${pid}/task`).flatMap((task) => childrenOf(pid, task));
-  return children.reduce((sum, child) => sum + treeCpuSeconds(child), exactCpuSeconds(pid));
+/** Returns the sum of `secondsOf` for a process and its running descendants. Any thread may have started a child. */
+export function treeCpuSeconds(pid, secondsOf) {
+  try {
+    const children = readdirSync(`/proc/${pid}/task`).flatMap((task) => childrenOf(pid, task));
+    return children.reduce((sum, child) => sum + treeCpuSeconds(child, secondsOf), secondsOf(pid));
+  } catch (error) {
+    // A thread or a descendant has exited meanwhile.
+    if (error.code !== 'ENOENT' && error.code !== 'ESRCH') throw error;
+    return existsSync(`/proc/${pid}`) ? treeCpuSeconds(pid, secondsOf) : 0;
+  }
 }
 
 export function childrenOf(pid, task = pid) {

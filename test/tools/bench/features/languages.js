@@ -6,12 +6,12 @@ import { startTestBroker } from 'odradek/testing';
 import { orders, ownCpuSeconds } from '../feature-context.js';
 import { waitCase } from '../idle-share.js';
 import { buildDriver, DRIVER_ENV } from '../language-drivers.js';
-import { treeCpuSeconds } from '../machine.js';
+import { cpuSeconds, exactCpuSeconds, treeCpuSeconds } from '../machine.js';
 
 const commands = {};
 
 /** Starts the language's version of hosts/records.py, and lets it load its code and start its host. */
-async function startDriver(context, language) {
+async function startDriver(context, language, secondsOf) {
   commands[language] ??= await buildDriver(language, 'Records');
   const [command, ...args] = commands[language];
   const env = { ...process.env, ...DRIVER_ENV };
@@ -29,9 +29,9 @@ async function startDriver(context, language) {
     return { recordsUrl: `${adminUrl}/testing/records/orders`, end };
   };
   const cpuOf = async (work) => {
-    const before = treeCpuSeconds(child.pid);
+    const before = treeCpuSeconds(child.pid, secondsOf);
     await work();
-    return treeCpuSeconds(child.pid) - before;
+    return treeCpuSeconds(child.pid, secondsOf) - before;
   };
   await (await start(100, 100)).end();
   return { start, cpuOf };
@@ -39,7 +39,7 @@ async function startDriver(context, language) {
 
 function seeding(language) {
   const prepare = async (context, size) => {
-    const { start, cpuOf } = await startDriver(context, language);
+    const { start, cpuOf } = await startDriver(context, language, cpuSeconds);
     const inJavaScript = async () => {
       const kafka = await startTestBroker({ topics: { orders: { records: orders(size) } } });
       await kafka.records('orders', { count: size });
@@ -57,7 +57,7 @@ function seeding(language) {
 function waiting(language) {
   const name = `${language}: waiting for records`;
   return waitCase(name, 'records read', [0, 1000], async (context, size) => {
-    const { start, cpuOf } = await startDriver(context, language);
+    const { start, cpuOf } = await startDriver(context, language, exactCpuSeconds);
     const begin = async () => {
       const { recordsUrl, end } = await start(size, size + 1);
       const headers = { 'content-type': 'application/json' };
