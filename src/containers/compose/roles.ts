@@ -11,6 +11,7 @@ import { findUtilityImage, splitReference } from '../image/images.ts';
 import { type ComposeProject, readProject } from './file/project.ts';
 import type { ComposeService } from './file/service.ts';
 import { shownPath } from './file/yaml-value.ts';
+import { commandLines } from './script-commands.ts';
 import { scriptText } from './script-text.ts';
 import { imageOf, withImageDefaults } from './service-image.ts';
 
@@ -163,9 +164,9 @@ function hostsOf(
 /** Set-up containers use the images of servers too, with another command. */
 function isServer(service: ComposeService): boolean {
   if (service.isBuilt || imageOf(service) === null) return false;
-  const script = scriptText(service);
-  if (script === '' || STARTS_SERVER.test(script) || service.errors.length > 0) return true;
-  return service.ports.length > 0 && !KAFKA_TOOL.test(script);
+  if (scriptText(service) === '' || service.errors.length > 0) return true;
+  const lines = commandLines(service);
+  return STARTS_SERVER.test(lines) || (service.ports.length > 0 && !KAFKA_TOOL.test(lines));
 }
 
 function isSetUp(
@@ -183,8 +184,9 @@ function isSetUp(
     const targets = script.toLowerCase().match(/(?<=tcp4?(?:-connect)?:)[\w.-]+/g);
     return targets?.every((it) => hosts.includes(it)) ?? false;
   }
-  if (STARTS_SERVER.test(script) && service.ports.length > 0) return false;
-  if (KAFKA_TOOL.test(script)) return true;
+  const lines = commandLines(service);
+  if (STARTS_SERVER.test(lines) && service.ports.length > 0) return false;
+  if (KAFKA_TOOL.test(lines)) return true;
   const addressed = [...addressedHosts(service, script), ...service.environment.values()];
   if (addressed.some((it) => otherHosts.includes(it))) return false;
   // A container that only idles is there for `docker compose exec`.
@@ -193,7 +195,7 @@ function isSetUp(
       !/^(?:\S*\b(?:ba)?sh(?: -c)? ?)?(?:tail -[fF] \S+|sleep \S+)?$/.test(script.trim()) ||
       /\.sh\b/.test(script)
     );
-  return /curl|wget/.test(repository + script) && addressed.some((it) => hosts.includes(it));
+  return /curl|wget/.test(repository + lines) && addressed.some((it) => hosts.includes(it));
 }
 
 /** Returns whether a service makes the certificates of a server in a volume. Only Docker can write them to the host. */
@@ -205,7 +207,7 @@ function makesCertificates(service: ComposeService, servers: readonly ComposeSer
   if (findUtilityImage(repository)?.program === 'openssl') return true;
   return (
     (TOOLBOX_IMAGE.test(repository) || JAVA_IMAGE.test(repository)) &&
-    /\b(?:openssl|keytool)\s/.test(scriptText(service))
+    /\b(?:openssl|keytool)\s/.test(commandLines(service))
   );
 }
 

@@ -46,6 +46,13 @@ export function scriptCommands(service: ComposeService): ScriptCommand[] {
   return reader.commands;
 }
 
+/** Returns a line for each command that a service runs, without the scripts that `sh -c` or `eval` is given. */
+export function commandLines(service: ComposeService): string {
+  const lineOf = ({ words, isFollowed }: ScriptCommand): string =>
+    words.filter((it) => !isFollowed || !/\s/.test(it)).join(' ');
+  return scriptCommands(service).map(lineOf).join('\n');
+}
+
 class ScriptReader {
   readonly commands: ScriptCommand[] = [];
   readonly scripts: Set<string> = new Set();

@@ -4,7 +4,7 @@ import { debeziumBroker } from './debezium-broker.ts';
 import type { ComposeService } from './file/service.ts';
 import { MountedFiles } from './mounted-files.ts';
 import { KAFKA_HOME, sampleConfigs } from './sample-configs.ts';
-import { scriptText } from './script-text.ts';
+import { commandLines } from './script-commands.ts';
 
 /** This image contains Apache Kafka's distribution and no entry point, so the command decides what it is. */
 const STRIMZI = /(?:^|\/)strimzi\/kafka(?:[:@]|$)/;
@@ -28,11 +28,11 @@ export function imageOf(service: ComposeService): Image | null {
       variables: OBSIDIAN_DEFAULTS,
     };
   if (DEBEZIUM_KAFKA.test(name))
-    return /^(?:start)?$|docker-entrypoint\.sh start/.test(scriptText(service).trim())
+    return /^(?:start)?$|docker-entrypoint\.sh start/.test(commandLines(service).trim())
       ? debeziumBroker(service)
       : null;
   if (!STRIMZI.test(name)) return findImage(name);
-  const script = scriptText(service);
+  const script = commandLines(service);
   const version = splitReference(name).tag.split('-kafka-')[1] ?? 'latest';
   if (script.includes('kafka-server-start'))
     return { ...findImage(`apache/kafka:${version}`)!, name };
@@ -51,7 +51,7 @@ export function withImageDefaults(given: ComposeService): ComposeService {
   const image = imageOf(service);
   if (image !== null && DEBEZIUM_KAFKA.test(image.name))
     return { ...service, environment: new Map([...service.environment, ...image.variables]) };
-  if (image?.vendor !== 'apache' || !scriptText(service).includes('kafka-server-start'))
+  if (image?.vendor !== 'apache' || !commandLines(service).includes('kafka-server-start'))
     return service;
   const files = new MountedFiles(service.mounts);
   const mounts = new Map(service.mounts);

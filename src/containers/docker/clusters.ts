@@ -2,7 +2,8 @@
 import type { HostAndPort } from '../../protocol/config/endpoints.ts';
 import { isLoopback } from '../../services/client-listener.ts';
 import { addressedHosts, type PlannedService } from '../compose/roles.ts';
-import { peerListsOf, scriptText } from '../compose/script-text.ts';
+import { commandLines } from '../compose/script-commands.ts';
+import { peerListsOf } from '../compose/script-text.ts';
 import { imageOf } from '../compose/service-image.ts';
 import { entriesOf, hostOf, listenerNameOf, protocolsOf } from '../image/container-listeners.ts';
 import { parseServers, parseZookeeperConnect } from '../image/server-list.ts';
@@ -161,7 +162,7 @@ function imageIsUnknown(broker: PlannedService): boolean {
 }
 
 function peerAddresses(broker: PlannedService): HostAndPort[] {
-  const seeds = /(?:--seeds|\s-s)[=\s]+["']?([^\s"']+)/.exec(scriptText(broker))?.[1];
+  const seeds = /(?:--seeds|\s-s)[= ](\S+)/.exec(commandLines(broker))?.[1];
   const lists = [
     zookeeperConnectOf(broker),
     settingOf(broker, 'CONTROLLER_QUORUM_VOTERS'),

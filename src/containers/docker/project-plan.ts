@@ -5,7 +5,7 @@
 import { UserError } from '../../base/user-error.ts';
 import type { ComposeProject } from '../compose/file/project.ts';
 import { assignRoles, type PlannedService } from '../compose/roles.ts';
-import { scriptText } from '../compose/script-text.ts';
+import { commandLines } from '../compose/script-commands.ts';
 import { withImageDefaults } from '../compose/service-image.ts';
 import { parseServers } from '../image/server-list.ts';
 import { ZOOKEEPER_VARIABLES } from '../stack/services/service-settings.ts';
@@ -242,7 +242,7 @@ function findsBrokersIn({ zookeepers, brokers }: Cluster, service: PlannedServic
   );
   return (
     !brokers.includes(service) &&
-    (hasOnlyOld || /\bkafka-[\w.-]+\s(?:.|\\\n)*--zookeeper\b/.test(scriptText(service))) &&
+    (hasOnlyOld || /\bkafka-[\w.-]+ .*--zookeeper\b/.test(commandLines(service))) &&
     zookeepers.some((it) => names(service, it))
   );
 }

@@ -3,6 +3,7 @@ import { statSync } from 'node:fs';
 import { RefusalError } from '../../interpreter/errors.ts';
 import { MountedFiles } from '../compose/mounted-files.ts';
 import { addressedHosts, type PlannedService, STARTS_SERVER } from '../compose/roles.ts';
+import { commandLines } from '../compose/script-commands.ts';
 import { scriptText } from '../compose/script-text.ts';
 import { imageOf } from '../compose/service-image.ts';
 import { DEBEZIUM_KAFKA, findImage, type ServiceKind, splitReference } from '../image/images.ts';
@@ -107,7 +108,7 @@ function isForeignBroker(service: PlannedService): boolean {
   );
   // With a command such as `watch-topic`, Debezium's image is a client.
   const isClient =
-    !isBuilt && DEBEZIUM_KAFKA.test(image) && !STARTS_SERVER.test(scriptText(service));
+    !isBuilt && DEBEZIUM_KAFKA.test(image) && !STARTS_SERVER.test(commandLines(service));
   const hasName = !isClient && recognizeService(service) === 'broker';
   return role === 'other' && (isOwn || hasName);
 }

@@ -98,3 +98,14 @@ it.each([
     `"${text}" ${problem}`,
   );
 });
+
+it.each([
+  ['kafka-topics --list --bootstrap-server kafka:9092 # after /etc/confluent/docker/run', 'set-up'],
+  ['cat > /tmp/notes <<END\nkafka-server-start\nEND\nkafka-topics --list', 'set-up'],
+  ['cat > /tmp/go.sh <<END\n/etc/confluent/docker/run\nEND\nbash /tmp/go.sh', 'server'],
+  ['D=/etc/confluent/docker; exec $$D/run', 'server'],
+])('takes the role of %j from the commands that it runs', (script, role) => {
+  const image = 'confluentinc/cp-kafka:7.6.0';
+  const { project } = plan({ kafka: { image }, other: { image, command: ['bash', '-c', script] } });
+  expect(planServices(project, []).map((it) => it.role)).toEqual(['server', role]);
+});
