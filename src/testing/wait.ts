@@ -1,6 +1,7 @@
 /** Polls for a condition until a timeout. The timeout error describes the last state that was seen. */
 import { withoutCommands } from '../base/text/workflow-commands.ts';
 import { keepProcessAlive } from '../platform/process/keep-process-alive.ts';
+import { nowMs } from '../platform/real-time.ts';
 import { sleep } from '../platform/timers.ts';
 import type { OptionTypes } from '../start/option-validation.ts';
 import { Deadline, TIMED_OUT } from './deadline.ts';
@@ -65,8 +66,11 @@ export const WAIT_TIMEOUT_MS = 4000;
 /** The default timeout for creating topics with their initial records. */
 export const SEED_TIMEOUT_MS = 30_000;
 export const POLL_INTERVAL_MS = 10;
-/** The longest pause. It bounds how late a wait notices what no version covers, such as a revoked ACL. */
-const PAUSE_MS_MAX = 1000;
+/**
+ * A wait also polls without a change, to notice what no version covers, such as a revoked ACL. The pause is so long that
+ * those polls take 1 % of the time.
+ */
+const UNCHANGED_PAUSE = { pollFactor: 100, minMs: 1000, maxMs: 30_000 } as const;
 const NO_RESPONSE = 'the brokers did not respond';
 
 /**
@@ -88,6 +92,7 @@ export function untilChanged(awaitChange: AwaitChange, watched: Watched): Pause 
   /** The version from before the last poll. */
   let since: string | undefined;
   let isFirst = true;
+  let polledAtMs = nowMs();
   const update = async (timeoutMs: number): Promise<void> => {
     version = await awaitChange({ ...watched, since, timeoutMs }).catch(() => undefined);
   };
@@ -95,10 +100,13 @@ export function untilChanged(awaitChange: AwaitChange, watched: Watched): Pause 
     // The wait goes on meanwhile, because the testing API of another process may have to load first.
     if (isFirst) void update(0);
     isFirst = false;
+    const { pollFactor, minMs, maxMs } = UNCHANGED_PAUSE;
+    const pauseMs = Math.max(pollFactor * (nowMs() - polledAtMs), minMs);
     await sleep(POLL_INTERVAL_MS);
-    const restMs = Math.ceil(Math.min(lastsMs - POLL_INTERVAL_MS, PAUSE_MS_MAX));
+    const restMs = Math.ceil(Math.min(lastsMs - POLL_INTERVAL_MS, pauseMs, maxMs));
     if (since !== undefined && restMs > 0) await update(restMs);
     since = version;
+    polledAtMs = nowMs();
   };
 }
 

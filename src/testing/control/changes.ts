@@ -23,6 +23,7 @@ export function localChanges(
   return async ({ since, timeoutMs = 0, ...watched }) => {
     const endMs = nowMs() + timeoutMs;
     for (;;) {
+      const startMs = nowMs();
       const processes = running();
       const members = watched.group === undefined ? [] : positions.membersOf(watched.group);
       const state = [
@@ -32,8 +33,9 @@ export function localChanges(
       const version = hash('sha256', JSON.stringify(state));
       if (version !== since || nowMs() >= endMs) return version;
       const tick = Promise.race(processes.map((it) => it.nextTick()));
-      // A busy broker ticks thousands of times a second.
-      await Promise.all([waitAtMost(tick, endMs - nowMs()), sleep(POLL_INTERVAL_MS)]);
+      // A busy broker ticks thousands of times a second, and a topic can have thousands of partitions.
+      const restMs = Math.min(2 + 20 * (nowMs() - startMs), POLL_INTERVAL_MS);
+      await Promise.all([waitAtMost(tick, endMs - nowMs()), sleep(restMs)]);
     }
   };
 }
@@ -66,8 +68,8 @@ function stateOf(process: ProcessView, { topic, group }: Watched): unknown {
   ];
 }
 
-/** A restore and a power cut raise the leader epoch, and compaction changes the size. */
+/** A restore and a power cut raise the leader epoch. An append counts once it is committed. */
 function logState({ topicId, leaderEpoch, log }: Partition): unknown {
   const offsets = [log?.logStartOffset, log?.lastStableOffset, log?.highWatermark];
-  return [topicId, leaderEpoch, log?.sizeBytes, offsets];
+  return [topicId, leaderEpoch, log?.cleanedEndOffset, offsets];
 }

@@ -2,7 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const SETTLING_MS = 200;
-const WINDOW_MS = 500;
+/** It includes the poll that a wait makes after a second without a change. */
+const WINDOW_MS = 1000;
 
 /**
  * `prepareWait` resolves to `begin`, which starts a wait and resolves to a function that ends it, and to `cpuOf`, which

@@ -8,6 +8,7 @@ export const CORE = ['startup', 'capacity', 'produce', 'groups', 'suite', 'laten
  * - `seconds`: the fixed time and the time per round on two slow cores. The actual speed is estimated after the first
  *   benchmark.
  * - `megabytes`: a reduced data size that is sufficient when time is short.
+ * - `rounds`: set if the benchmark's default is too few to publish.
  */
 export const PLAN = {
   startup: { seconds: [10, 19] },
@@ -50,7 +51,7 @@ export const PLAN = {
   recording: { seconds: [0, 8] },
   snapshots: { seconds: [0, 4] },
   beside: { seconds: [0, 13] },
-  features: { seconds: [40, 60] },
+  features: { seconds: [60, 90], rounds: PUBLISHED_ROUNDS },
   client: { seconds: [10, 40] },
   sql: { seconds: [10, 14] },
   console: { seconds: [5, 15] },

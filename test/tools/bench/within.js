@@ -37,7 +37,11 @@ export function measureWithin(minutes, names, args) {
     const beforeSeconds = secondsNow();
     const enough = Math.max(LEAST_PATIENCE_SECONDS, expected * slowness * PATIENCE);
     const patience = Math.min(enough, left + GRACE_SECONDS);
-    const isDone = runBench(name, [...sizeOf(name, args), ...args], patience);
+    const isDone = runBench(
+      name,
+      [...sizeOf(name, args), ...roundsOf(name, args), ...args],
+      patience,
+    );
     if (isDone) {
       planned += expected;
       taken += secondsNow() - beforeSeconds;
@@ -53,6 +57,12 @@ function sizeOf(name, args) {
   const { megabytes } = PLAN[name];
   const isSaid = args.includes('--megabytes') || args.includes('--quick');
   return megabytes === undefined || isSaid ? [] : ['--megabytes', `${megabytes}`];
+}
+
+function roundsOf(name, args) {
+  const { rounds } = PLAN[name];
+  const isSaid = args.includes('--rounds') || args.includes('--quick');
+  return rounds === undefined || isSaid ? [] : ['--rounds', `${rounds}`];
 }
 
 function runBench(name, args, patienceSeconds) {

@@ -33,7 +33,7 @@ async function measureCase(bench, report, context, feature) {
     const label = `${name}, ${size.toLocaleString('en-US')} ${of}; baseline: ${baseline}`;
     bench.progress(label);
     const measures = await feature.prepare(context, size);
-    for (let round = 0; round < bench.rounds(5); round++) {
+    for (let round = 0; round < bench.rounds(3); round++) {
       report.add('odradek', label, 'ms', 1000 * (await measures.ours()), { goal });
       report.add('baseline', label, 'ms', 1000 * (await measures.baseline()));
     }
