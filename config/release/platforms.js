@@ -16,7 +16,7 @@ import { readFileSync } from 'node:fs';
 /** @typedef {{ source: 'npm' | 'nodejs.org', version: string, sha256: Record<Platform['cpu'], string> }} MacosNode */
 
 /** For Linux. The broker uses less CPU on Node 24, which needs the same glibc as Node 22. */
-const NODE_24 = '24.24.0';
+const NODE_24 = '24.24.1';
 /**
  * For Windows, because Node 24 does not start under Wine 8, so that executable could not be tested. For macOS, because
  * Node 24 needs macOS 13.5 instead of 11.
@@ -51,7 +51,7 @@ export const PLATFORMS = [
     nodeVersion: NODE_24,
     nodeSha256: {
       [NODE_22]: '72e21d4997cdf1d1b4046a02d2d8556a5efae6d1d734d077674bc6b1e83a117e',
-      [NODE_24]: '33a44002e9325102d5c6b62ded489d780fa5de598991538bc3c83187718ce48f',
+      [NODE_24]: '425e9fdef49930e27a0c0d03db918fe2d309a452333070ab9e5bcde3cb484e8d',
     },
   },
   {
@@ -63,7 +63,7 @@ export const PLATFORMS = [
     nodeVersion: NODE_24,
     nodeSha256: {
       [NODE_22]: '1c6d564647e74cc38562d7d7b163a7bd81261a67a2adbe2b535129f0b560a7a4',
-      [NODE_24]: 'b8f5804352b9aa4f85b08680b5f0f9d98b3fa1f8962ba6666b81bc9d4e1bc04d',
+      [NODE_24]: '4f6be88426094062daf101864398c6e76ab3dc83208f358a91d031ae0af5be58',
     },
   },
   {
