@@ -35,9 +35,10 @@ function numberFormat(option: string, decimalMark: string, groupMark: string): C
 
 const MONTHS = 'jan feb mar apr may jun jul aug sep oct nov dec'.split(' ');
 const TIME = '(?<time>[ T]\\d\\d?:\\d\\d(?::\\d\\d(?:\\.\\d+)?)?(?: ?[AP]M)?)?';
-/** Matches most dates in their standard spelling: those whose day is in every year. */
-const STANDARD_DATE =
-  /^\d{4}-(?:(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])|(?:0[13-9]|1[0-2])-(?:29|30))(?:[ T](?:[01]\d|2[0-3]):[0-5]\d(?::[0-5]\d(?:\.\d+)?)?)?$/;
+const USUAL_DAY = /(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])|(?:0[13-9]|1[0-2])-(?:29|30)/.source;
+const STANDARD_TIME = /[ T](?:[01]\d|2[0-3]):[0-5]\d(?::[0-5]\d(?:\.\d+)?)?/.source;
+/** Matches a date in its standard spelling, except on a 31st and on February 29. */
+const STANDARD_DATE = new RegExp(`^\\d{4}-(?:${USUAL_DAY})(?:${STANDARD_TIME})?$`);
 
 function dateFormat(option: string, ...patterns: readonly string[]): CellFormat {
   const expressions = patterns.map((pattern) => new RegExp(`^${pattern}${TIME}$`, 'i'));

@@ -31,8 +31,8 @@ import {
 import type { Offsets, PartitionOffset } from './offsets.ts';
 import { offsetsByTopic } from './offsets.ts';
 import { isGroupHidden, isGroupMissing, withGroupCoordinator } from './requests.ts';
-import type { ShareGroupAdmin } from './share-groups.ts';
-import type { StreamsGroupAdmin } from './streams-groups.ts';
+import { type ShareGroupAdmin, shareGroupDescribeRequest } from './share-groups.ts';
+import { type StreamsGroupAdmin, streamsGroupDescribeRequest } from './streams-groups.ts';
 
 export type ListedGroup = ListGroupsResponseListedGroup & { readonly coordinatorId: number };
 
@@ -204,7 +204,7 @@ export class GroupAdmin {
         .map((it) => ({ ...it, coordinatorId }));
     };
     const { client } = this;
-    const common = { includeAuthorizedOperations: false, includeTopologyDescription: false };
+    const common = { includeAuthorizedOperations: false };
     const classic = await ask('classic', (groups) =>
       client.requestFrom(coordinatorId, describeGroups, { groups, ...common }),
     );
@@ -212,10 +212,14 @@ export class GroupAdmin {
       client.requestFrom(coordinatorId, consumerGroupDescribe, { groupIds, ...common }),
     );
     const share = await ask('share', (groupIds) =>
-      client.requestFrom(coordinatorId, shareGroupDescribe, { groupIds, ...common }),
+      client.requestFrom(coordinatorId, shareGroupDescribe, shareGroupDescribeRequest(groupIds)),
     );
     const streams = await ask('streams', (groupIds) =>
-      client.requestFrom(coordinatorId, streamsGroupDescribe, { groupIds, ...common }),
+      client.requestFrom(
+        coordinatorId,
+        streamsGroupDescribe,
+        streamsGroupDescribeRequest(groupIds, false),
+      ),
     );
     const partitionsOf = await this.streamsGroups.taskPartitionsOfMany(streams);
     return [

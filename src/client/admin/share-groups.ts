@@ -14,6 +14,7 @@ import {
   describeShareGroupOffsets,
 } from '../../protocol/generated/describe-share-group-offsets.ts';
 import {
+  type ShareGroupDescribeRequest,
   type ShareGroupDescribeResponseDescribedGroup,
   shareGroupDescribe,
 } from '../../protocol/generated/share-group-describe.ts';
@@ -42,6 +43,10 @@ export type ShareOffset = TopicPartition & {
 
 type GroupOffsets = DescribeShareGroupOffsetsResponse['groups'][number];
 
+export function shareGroupDescribeRequest(groupIds: string[]): ShareGroupDescribeRequest {
+  return { groupIds, includeAuthorizedOperations: false };
+}
+
 export class ShareGroupAdmin {
   private readonly client: Client;
 
@@ -57,10 +62,10 @@ export class ShareGroupAdmin {
     const group = await withGroupCoordinator(this.client, groupId, async (coordinatorId) => {
       const connection = await this.client.connectionTo(coordinatorId);
       if (!connection.supportsApi(shareGroupDescribe)) return null;
-      const { groups } = await connection.request(shareGroupDescribe, {
-        groupIds: [groupId],
-        includeAuthorizedOperations: false,
-      });
+      const { groups } = await connection.request(
+        shareGroupDescribe,
+        shareGroupDescribeRequest([groupId]),
+      );
       return { ...groups[0]!, coordinatorId };
     });
     if (group === null || isGroupMissing(group.errorCode)) return null;

@@ -1,6 +1,7 @@
 /** Describes streams groups (KIP-1071), and derives their input topics, internal topics and partitions from the topology. */
 
 import {
+  type StreamsGroupDescribeRequest,
   type StreamsGroupDescribeResponseAssignment,
   type StreamsGroupDescribeResponseDescribedGroup,
   streamsGroupDescribe,
@@ -29,6 +30,13 @@ export type TaskPartitions = (tasks: StreamsTasks) => { topic: string; partition
 
 type Subtopology = NonNullable<NonNullable<StreamsGroup['topology']>['subtopologies']>[number];
 
+export function streamsGroupDescribeRequest(
+  groupIds: string[],
+  includeTopologyDescription: boolean,
+): StreamsGroupDescribeRequest {
+  return { groupIds, includeAuthorizedOperations: false, includeTopologyDescription };
+}
+
 export class StreamsGroupAdmin {
   private readonly client: Client;
 
@@ -47,11 +55,10 @@ export class StreamsGroupAdmin {
     const group = await withGroupCoordinator(this.client, groupId, async (coordinatorId) => {
       const connection = await this.client.connectionTo(coordinatorId);
       if (!connection.supportsApi(streamsGroupDescribe)) return null;
-      const { groups } = await connection.request(streamsGroupDescribe, {
-        groupIds: [groupId],
-        includeAuthorizedOperations: false,
-        includeTopologyDescription,
-      });
+      const { groups } = await connection.request(
+        streamsGroupDescribe,
+        streamsGroupDescribeRequest([groupId], includeTopologyDescription),
+      );
       return { ...groups[0]!, coordinatorId };
     });
     if (group === null || isGroupMissing(group.errorCode)) return null;
