@@ -1,10 +1,12 @@
 /** Opens a CSV file as spreadsheets save it: checks its text, detects its delimiter, and streams its rows. */
 
 import { createReadStream } from 'node:fs';
+import { Readable } from 'node:stream';
+import type { Options, Parser } from 'csv-parse';
+import { loadPackage } from '../base/load-package.ts';
 import { textChecker } from '../base/text/decode-text.ts';
 import { UserError } from '../base/user-error.ts';
-import { splitRows } from './split-rows.ts';
-import { TextCheck } from './text-check.ts';
+import { ROW_BYTES_MAX, TextCheck } from './text-check.ts';
 
 export type Row = { readonly line: number; readonly cells: readonly string[] };
 
@@ -34,16 +36,34 @@ export async function* readRows(
   { path, charset, delimiter }: CsvFile,
   onRead?: (bytes: number) => void,
 ): AsyncGenerator<Row[]> {
+  const { parse } = loadPackage('csv-parse') as { parse(options: Options): Parser };
+  const parser = parse({
+    delimiter,
+    record_delimiter: '\n',
+    trim: true,
+    relax_quotes: true,
+    relax_column_count: true,
+    max_record_size: ROW_BYTES_MAX,
+  });
+  const text = Readable.from(readText(path, charset, onRead));
+  text.on('error', (error) => parser.destroy(error)).pipe(parser);
   let line = 1;
-  for await (const batch of splitRows(() => readText(path, charset, onRead), delimiter)) {
-    const rows: Row[] = [];
-    for (const cells of batch) {
-      if (cells.some((cell) => cell !== '') && !isMarkup(cells, delimiter))
-        rows.push({ line, cells });
-      line++;
-      for (const cell of cells) if (cell.includes('\n')) line += cell.split('\n').length - 1;
+  try {
+    for await (const first of parser) {
+      const rows: Row[] = [];
+      for (let cells: string[] | null = first; cells !== null; cells = parser.read()) {
+        if (cells.some((cell) => cell !== '') && !isMarkup(cells, delimiter))
+          rows.push({ line, cells });
+        line++;
+        for (const cell of cells) if (cell.includes('\n')) line += cell.split('\n').length - 1;
+      }
+      yield rows;
     }
-    yield rows;
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    throw code?.startsWith('CSV_') ? new UserError(`invalid CSV: ${message}`) : error;
+  } finally {
+    text.destroy();
   }
 }
 
