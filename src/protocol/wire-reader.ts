@@ -162,30 +162,6 @@ export class WireReader {
     return (value | (last << 28)) >>> 0;
   }
 
-  varint(): number {
-    const raw = this.unsignedVarint();
-    return (raw >>> 1) ^ -(raw & 1);
-  }
-
-  /** Reads a zigzag varint of up to 10 bytes. A value beyond 2^53 is rounded as in `int64`. */
-  varlong(): number {
-    let low = 0;
-    let high = 0;
-    for (let index = 0; index < 10; index++) {
-      const byte = this.view.getUint8(this.take(1));
-      const bits = byte & 0x7f;
-      if (index < 4) low |= bits << (7 * index);
-      else if (index === 4) {
-        low |= bits << 28;
-        high = bits >>> 4;
-      } else if (index < 9) high |= bits << (7 * index - 32);
-      else if (byte > 1) this.fail('varint of more than 64 bits');
-      else high |= bits << 31;
-      if (byte < 0x80) return unzigzag(low >>> 0, high >>> 0);
-    }
-    return this.fail('varint of more than 64 bits');
-  }
-
   string(): string {
     const sizeBytes = this.int16();
     if (sizeBytes < 0) this.fail('null where a string is required');
@@ -381,12 +357,6 @@ export class WireReader {
       this.position = this.taggedFieldEnd();
     }
   }
-}
-
-function unzigzag(low: number, high: number): number {
-  const negative = (low & 1) === 1;
-  const magnitude = (high >>> 1) * TWO_POW_32 + (((high << 31) | (low >>> 1)) >>> 0);
-  return negative ? -magnitude - 1 : magnitude;
 }
 
 /** A reader for codec checks and opaque values. It returns a bigint for an int64 that a double cannot hold exactly. */

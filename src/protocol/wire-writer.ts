@@ -185,25 +185,6 @@ export class WireWriter {
     this.chunk[position] = rest;
   }
 
-  varint(value: number): void {
-    this.unsignedVarint((value << 1) ^ (value >> 31));
-  }
-
-  varlong(value: number): void {
-    // Zigzag-encode the value in two 32-bit halves: n becomes 2n, and a negative n becomes -2n - 1.
-    const magnitude = value < 0 ? -value - 1 : value;
-    const top = Math.floor(magnitude / TWO_POW_32);
-    const bottom = magnitude - top * TWO_POW_32;
-    let low = ((bottom << 1) | (value < 0 ? 1 : 0)) >>> 0;
-    let high = ((top << 1) | (bottom >>> 31)) >>> 0;
-    while (high !== 0 || low >= 0x80) {
-      this.int8((low & 0x7f) | 0x80);
-      low = ((low >>> 7) | (high << 25)) >>> 0;
-      high >>>= 7;
-    }
-    this.int8(low);
-  }
-
   string(value: string): void {
     const sizeBytes = Buffer.byteLength(value);
     if (sizeBytes > STRING_BYTES_MAX) {

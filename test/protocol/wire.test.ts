@@ -65,21 +65,6 @@ describe('integers', () => {
     expect(() => reader('ffffffffff01').unsignedVarint()).toThrow(ProtocolError);
     expect(() => reader('ffff').unsignedVarint()).toThrow(ProtocolError);
   });
-
-  it('zigzag varints and varlongs round-trip', () => {
-    for (const value of [0, -1, 1, 63, 64, -64, -65, 2 ** 31 - 1, -(2 ** 31)]) {
-      expect(new WireReader(written((w) => w.varint(value))).varint()).toBe(value);
-      expect(new WireReader(written((w) => w.varlong(value))).varlong()).toBe(value);
-      expect(written((w) => w.varlong(value))).toEqual(written((w) => w.varint(value)));
-    }
-    for (const value of [2 ** 53 - 1, -(2 ** 53) + 1, 2 ** 35, -(2 ** 35) - 1, 2 ** 42 + 1]) {
-      expect(new WireReader(written((w) => w.varlong(value))).varlong()).toBe(value);
-    }
-    expect(reader('feffffffffffffffff01').varlong()).toBe(2 ** 63);
-    expect(reader('ffffffffffffffffff01').varlong()).toBe(-(2 ** 63));
-    expect(() => reader('ffffffffffffffffff02').varlong()).toThrow(ProtocolError);
-    expect(() => reader('ffffffffffffffffffff01').varlong()).toThrow(ProtocolError);
-  });
 });
 
 describe('strings', () => {
@@ -233,7 +218,6 @@ describe('every kind of value', () => {
       w.float64(1.5);
       w.compactString('é');
       w.string('orders');
-      w.varlong(-(2 ** 40));
       w.int64(-2);
       w.compactBytes(Buffer.alloc(600, 1));
       w.uint16(65535);
@@ -245,7 +229,6 @@ describe('every kind of value', () => {
       expect(r.float64()).toBe(1.5);
       expect(r.compactString()).toBe('é');
       expect(r.string()).toBe('orders');
-      expect(r.varlong()).toBe(-(2 ** 40));
       expect(r.int64()).toBe(-2);
       expect(r.compactBytes().length).toBe(600);
       expect(r.uint16()).toBe(65535);
