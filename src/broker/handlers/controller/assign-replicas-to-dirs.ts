@@ -2,28 +2,19 @@
  * AssignReplicasToDirs reports the log directories of a broker's replicas. The handler submits the request to the
  * controller (core/controller/brokers/assign-replicas-to-dirs).
  */
-import { ErrorCode } from '../../../protocol/error-codes.ts';
-import type {
-  AssignReplicasToDirsRequest,
-  AssignReplicasToDirsResponse,
+import {
+  type AssignReplicasToDirsRequest,
+  assignReplicasToDirsApi,
 } from '../../../protocol/generated/assign-replicas-to-dirs.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { ControllerPorts } from './controller-ports.ts';
+import { submitOrRefuse } from './submit-or-refuse.ts';
 
 export function handleAssignReplicasToDirs(
   broker: ControllerPorts,
-  context: RequestContext,
+  { ticket }: RequestContext,
   request: AssignReplicasToDirsRequest,
 ): void {
-  const { ticket } = context;
-  if (broker.controller.isActive) {
-    broker.controller.submit({ kind: 'assignReplicasToDirs', ticket, request });
-    return;
-  }
-  const refused: AssignReplicasToDirsResponse = {
-    throttleTimeMs: 0,
-    errorCode: ErrorCode.NOT_CONTROLLER,
-    directories: [],
-  };
-  broker.reply(ticket, refused);
+  const command = { kind: 'assignReplicasToDirs', ticket, request } as const;
+  submitOrRefuse(broker, assignReplicasToDirsApi, command);
 }

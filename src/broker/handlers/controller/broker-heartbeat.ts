@@ -2,11 +2,11 @@
  * BrokerHeartbeat keeps a broker's session alive, and requests unfencing or controlled shutdown. The handler submits
  * the request to the controller (core/controller/brokers/broker-heartbeat).
  */
-import { ErrorCode } from '../../../protocol/error-codes.ts';
-import type { BrokerHeartbeatResponse } from '../../../protocol/generated/broker-heartbeat.ts';
+import { brokerHeartbeatApi } from '../../../protocol/generated/broker-heartbeat.ts';
 import type { ReportingHeartbeatRequest } from '../../../protocol/log-end-reports.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { ControllerPorts } from './controller-ports.ts';
+import { NOT_CONTROLLER } from './submit-or-refuse.ts';
 
 export function handleBrokerHeartbeat(
   broker: ControllerPorts,
@@ -18,14 +18,7 @@ export function handleBrokerHeartbeat(
     broker.controller.noteHeartbeat(request.brokerId, context.requester.connectionId);
     broker.controller.submit({ kind: 'brokerHeartbeat', ticket, request });
     broker.controller.onLogEnds(request.brokerId, request.logEnds);
-    return;
+  } else {
+    broker.reply(ticket, brokerHeartbeatApi.errorResponse(NOT_CONTROLLER));
   }
-  const refused: BrokerHeartbeatResponse = {
-    throttleTimeMs: 0,
-    errorCode: ErrorCode.NOT_CONTROLLER,
-    isCaughtUp: false,
-    isFenced: true,
-    shouldShutDown: false,
-  };
-  broker.reply(ticket, refused);
 }

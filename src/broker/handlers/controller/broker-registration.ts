@@ -2,28 +2,19 @@
  * BrokerRegistration registers a broker and returns its broker epoch. The handler submits the request to the controller
  * (core/controller/brokers/register-broker).
  */
-import { ErrorCode } from '../../../protocol/error-codes.ts';
-import type {
-  BrokerRegistrationRequest,
-  BrokerRegistrationResponse,
+import {
+  type BrokerRegistrationRequest,
+  brokerRegistrationApi,
 } from '../../../protocol/generated/broker-registration.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { ControllerPorts } from './controller-ports.ts';
+import { submitOrRefuse } from './submit-or-refuse.ts';
 
 export function handleBrokerRegistration(
   broker: ControllerPorts,
-  context: RequestContext,
+  { ticket, apiVersion }: RequestContext,
   request: BrokerRegistrationRequest,
 ): void {
-  const { ticket, apiVersion } = context;
-  if (broker.controller.isActive) {
-    broker.controller.submit({ kind: 'registerBroker', ticket, apiVersion, request });
-    return;
-  }
-  const refused: BrokerRegistrationResponse = {
-    throttleTimeMs: 0,
-    errorCode: ErrorCode.NOT_CONTROLLER,
-    brokerEpoch: -1,
-  };
-  broker.reply(ticket, refused);
+  const command = { kind: 'registerBroker', ticket, apiVersion, request } as const;
+  submitOrRefuse(broker, brokerRegistrationApi, command);
 }
