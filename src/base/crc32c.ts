@@ -10,6 +10,7 @@
  */
 import { CrcFolder } from './crc-fold/crc-folder.ts';
 import { loadPackage } from './load-package.ts';
+import { orElse } from './or-else.ts';
 
 const NATIVE_SIZE_BYTES_MIN = 512;
 /** At half of this size, folding gains nothing over the native package. */
@@ -33,19 +34,11 @@ let seenBytes = 0;
 let folder: CrcFolder | null | undefined;
 
 function createFolder(): CrcFolder | null {
-  try {
-    return new CrcFolder();
-  } catch {
-    return null;
-  }
+  return orElse(() => new CrcFolder(), null);
 }
 
 function loadNative(): NativeCrc | null {
-  try {
-    return loadPackage('@node-rs/crc32') as NativeCrc;
-  } catch {
-    return null;
-  }
+  return orElse(() => loadPackage('@node-rs/crc32') as NativeCrc, null);
 }
 
 /** Returns the unsigned CRC-32C of the bytes in [start, end). `previous` is that of the bytes before them. */

@@ -60,6 +60,17 @@ export function serviceBrokerOption(title: string): Option {
   );
 }
 
+/** Adds the options that the commands of a service with an HTTP API share. */
+export function serviceClientOptions(command: Command): Command {
+  return command
+    .option(
+      '--user <name:password>',
+      'use HTTP Basic authentication (default password: $ODRADEK_PASSWORD)',
+    )
+    .option('--tls-ca <file>', 'trust the CA certificates in this file')
+    .option('--json', 'print JSON');
+}
+
 /** Adds the connection options except `--command-config`. `client-options.ts` reads them. */
 export function connectionOptions(command: Command): Command {
   return command

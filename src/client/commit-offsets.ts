@@ -2,7 +2,10 @@
 
 import { ZERO_UUID } from '../base/uuid.ts';
 import { ErrorCode, errorName, isRetriable } from '../protocol/error-codes.ts';
-import type { OffsetCommitResponse } from '../protocol/generated/offset-commit.ts';
+import type {
+  OffsetCommitRequest,
+  OffsetCommitResponse,
+} from '../protocol/generated/offset-commit.ts';
 import { offsetCommit } from './apis.ts';
 import type { Client } from './client.ts';
 import { checkResponse, KafkaError } from './kafka-error.ts';
@@ -43,17 +46,22 @@ export function sendOffsetCommit(
     memberId,
     groupInstanceId,
     retentionTimeMs: -1,
-    topics: [...groupByTopic(offsets)].map(([name, ofTopic]) => ({
-      name,
-      topicId: ZERO_UUID,
-      partitions: ofTopic.map(({ partition, offset, leaderEpoch = -1, metadata = '' }) => ({
-        partitionIndex: partition,
-        committedOffset: offset,
-        committedLeaderEpoch: leaderEpoch,
-        committedMetadata: metadata,
-      })),
-    })),
+    topics: commitTopicsOf(offsets),
   });
+}
+
+/** Returns the `topics` of an OffsetCommit or TxnOffsetCommit request. */
+export function commitTopicsOf(offsets: readonly NewOffset[]): OffsetCommitRequest['topics'] {
+  return [...groupByTopic(offsets)].map(([name, ofTopic]) => ({
+    name,
+    topicId: ZERO_UUID,
+    partitions: ofTopic.map(({ partition, offset, leaderEpoch = -1, metadata = '' }) => ({
+      partitionIndex: partition,
+      committedOffset: offset,
+      committedLeaderEpoch: leaderEpoch,
+      committedMetadata: metadata,
+    })),
+  }));
 }
 
 /**

@@ -6,6 +6,7 @@
  * - Any other service cannot tell users apart, so the console checks the user's ACLs on the cluster first.
  */
 
+import { tryParseObject } from '../base/json/try-parse.ts';
 import { isAuthorizedOnCluster, type Login } from '../client/caller-authorization.ts';
 import type { Client } from '../client/client.ts';
 import { BadRequestError, ForbiddenError, NotFoundError } from '../http/query.ts';
@@ -160,10 +161,6 @@ export function pathSegment(name: string): string {
 }
 
 function messageIn(text: string): string | null {
-  try {
-    const { message } = JSON.parse(text) as { readonly message?: unknown };
-    return typeof message === 'string' ? message : null;
-  } catch {
-    return null;
-  }
+  const message = tryParseObject(text)?.['message'];
+  return typeof message === 'string' ? message : null;
 }

@@ -1,5 +1,6 @@
 /** Reads the responses of a broker's admin server, and recognizes those of other servers. */
 import { isObject } from '../base/json/is-object.ts';
+import { orElse } from '../base/or-else.ts';
 import { UserError } from '../base/user-error.ts';
 
 export class AdminUnreachableError extends UserError {}
@@ -20,12 +21,8 @@ export function parseAdminBody<T>(
   field: keyof T & string,
   parse: (text: string) => unknown = JSON.parse,
 ): T | null {
-  try {
-    const body: unknown = parse(text);
-    return isObject(body) && (body[field] ?? null) !== null ? (body as T) : null;
-  } catch {
-    return null;
-  }
+  const body = orElse(() => parse(text), null);
+  return isObject(body) && (body[field] ?? null) !== null ? (body as T) : null;
 }
 
 /** Returns the message of an admin server's error response, or null if the response is another server's. */

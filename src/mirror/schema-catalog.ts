@@ -1,6 +1,7 @@
 /** All schemas of a registry, which are listed through its API or read from its topic. */
 import { isDeepStrictEqual } from 'node:util';
 import { isObject } from '../base/json/is-object.ts';
+import { tryParseJson } from '../base/json/try-parse.ts';
 import { Admin } from '../client/admin/admin.ts';
 import type { Client } from '../client/client.ts';
 import { findRanges, RangeReader } from '../client/copy/topic-ranges.ts';
@@ -109,19 +110,11 @@ export async function readCatalog(client: Client): Promise<SchemaCatalog> {
     const topic = (await new Admin(client).topics.allWithLeaders([SCHEMAS_TOPIC_NAME]))[0]!;
     const { ranges } = await findRanges(client, topic, EARLIEST_TIMESTAMP, 0, () => {});
     for await (const { key, value } of new RangeReader(client, topic, ranges).records())
-      byKey.set(String(key), parseValue(value));
+      byKey.set(String(key), tryParseJson(String(value)));
   } catch (error) {
     if (!(error instanceof RefusedError)) throw error;
   }
   return new SchemaCatalog([...byKey.values()].filter(isVersion));
-}
-
-function parseValue(value: Buffer | null): unknown {
-  try {
-    return JSON.parse(String(value));
-  } catch {
-    return null;
-  }
 }
 
 function isVersion(value: unknown): value is SchemaVersion {

@@ -1,5 +1,5 @@
 /** Caches what is loaded from a registry. The limit is in bytes, because schemas vary in size. */
-import { ByteBoundedCache } from '../base/byte-bounded-cache.ts';
+import { ByteBoundedCache } from '../base/collections/byte-bounded-cache.ts';
 import type { SchemaId } from './core/schema-id.ts';
 import { type Lease, SchemaChecks } from './schema-checks.ts';
 

@@ -7,7 +7,7 @@
  * Each context of a registry has its own ids, so a lookup by id also takes the subject for which the id is meant.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { ByteBoundedCache } from '../base/byte-bounded-cache.ts';
+import { ByteBoundedCache } from '../base/collections/byte-bounded-cache.ts';
 import { nowMs } from '../platform/real-time.ts';
 import { AmbiguousIdError, type Candidate, findAmbiguity } from './core/ambiguous-id.ts';
 import { InvalidSchemaError } from './core/parsed-schema.ts';

@@ -1,5 +1,5 @@
 /** Parses a broker's config and caches the last result, because consecutive tests usually start the same broker. */
-import { hasSameEntries } from '../base/collections/maps.ts';
+import { hasSameEntries } from '../base/collections/equality.ts';
 import { KafkaConfig } from '../broker/core/config/kafka-config.ts';
 
 let latest: {

@@ -1,12 +1,13 @@
 /** Samples, the detection of lag that does not move, the banner's text, and the drafts of the connector form. */
 import { expect, it } from 'vitest';
+import { sum } from '../../src/base/collections/sums.ts';
 import { causesRootFirst } from '../../src/base/text/stack-trace.ts';
 import { Admin } from '../../src/client/admin/admin.ts';
 import { Client } from '../../src/client/client.ts';
 import type { GroupPositions } from '../../src/console/group-list.ts';
 import { takeSample } from '../../src/console/monitor/sample.ts';
 import { StallWatch } from '../../src/console/monitor/stall-watch.ts';
-import { brokersOf, sum } from '../../src/console/monitor/summary.ts';
+import { brokersOf } from '../../src/console/monitor/summary.ts';
 import { configOfJson } from '../../src/console/page/connect/config-draft.ts';
 import { splitAtGaps } from '../../src/console/page/groups/lag-history.ts';
 import { noticesOf } from '../../src/console/page/health/notices.ts';

@@ -1,15 +1,8 @@
-/** Whether two maps have the same entries, in any order. */
-export function hasSameEntries<Key, Value>(
-  a: ReadonlyMap<Key, Value>,
-  b: ReadonlyMap<Key, Value>,
-): boolean {
-  if (a.size !== b.size) return false;
-  for (const [key, value] of a) if (b.get(key) !== value) return false;
-  return true;
-}
+/** A `Map` or a `WeakMap`. */
+type AnyMap<K, V> = { get(key: K): V | undefined; set(key: K, value: V): unknown };
 
 /** Returns the key's value. If the map has none, it stores and returns the result of `make`. */
-export function getOrMake<K, V>(map: Map<K, V>, key: K, make: () => V): V {
+export function getOrMake<K, V>(map: AnyMap<K, V>, key: K, make: () => V): V {
   let value = map.get(key);
   if (value === undefined) {
     value = make();

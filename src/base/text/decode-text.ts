@@ -2,6 +2,7 @@
  * Turns bytes into text. A byte order mark decides the encoding, and is no part of the text. Without one, text is UTF-8
  * unless the user names a charset. No encoding is guessed.
  */
+import { orElse } from '../or-else.ts';
 import { UserError } from '../user-error.ts';
 
 const CHUNK_BYTES = 64 * 1024;
@@ -27,11 +28,7 @@ export function markedCharset(head: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16b
 
 /** Returns the standard name of a charset, or null if it is not supported. */
 export function standardCharset(name: string): string | null {
-  try {
-    return new TextDecoder(name).encoding;
-  } catch {
-    return null;
-  }
+  return orElse(() => new TextDecoder(name).encoding, null);
 }
 
 /** Decodes text that a user has written. Throws an `InvalidTextError`. */

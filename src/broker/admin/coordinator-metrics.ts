@@ -1,4 +1,5 @@
 /** Metrics of the groups and transactions in the coordinator shards that this broker leads. */
+import { sum } from '../../base/collections/sums.ts';
 import type { MetricsText } from '../../base/text/metrics-text.ts';
 import type { Parts } from '../../broker/parts.ts';
 
@@ -8,10 +9,10 @@ export function writeCoordinatorMetrics(text: MetricsText, { groups, transaction
   const { classicByState, consumerByState, shareByState, streamsByState, offsets } = groups.count();
   const count = `${GROUPS}_group_count`;
   text.beginGauge(count, 'Groups, by the protocol of their members.');
-  text.sample(count, sum(classicByState), { protocol: 'classic' });
-  text.sample(count, sum(consumerByState), { protocol: 'consumer' });
-  text.sample(count, sum(shareByState), { protocol: 'share' });
-  text.sample(count, sum(streamsByState), { protocol: 'streams' });
+  text.sample(count, sum(classicByState.values()), { protocol: 'classic' });
+  text.sample(count, sum(consumerByState.values()), { protocol: 'consumer' });
+  text.sample(count, sum(shareByState.values()), { protocol: 'share' });
+  text.sample(count, sum(streamsByState.values()), { protocol: 'streams' });
   writeByState(
     text,
     `${GROUPS}_classic_group_count`,
@@ -48,10 +49,4 @@ function writeByState(
 ): void {
   text.beginGauge(name, help);
   for (const [state, value] of byState) text.sample(name, value, { state });
-}
-
-function sum(counts: ReadonlyMap<string, number>): number {
-  let total = 0;
-  for (const count of counts.values()) total += count;
-  return total;
 }

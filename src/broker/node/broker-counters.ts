@@ -2,6 +2,7 @@
  * The broker's counters since startup, as plain numbers. Each is updated at most once per request or per partition of a
  * request, and formatted only on demand (src/broker/admin).
  */
+import { getOrMake } from '../../base/collections/maps.ts';
 import { apiName } from '../../protocol/api-keys.ts';
 import { DIAGNOSTICS_API_KEY } from '../../protocol/describe-diagnostics.ts';
 import { errorName } from '../../protocol/error-codes.ts';
@@ -113,11 +114,7 @@ export class BrokerCounters extends Traffic {
 
   private onError(apiKey: number, errorCode: number): void {
     this.errorCount++;
-    let counts = this.errors.get(apiKey);
-    if (counts === undefined) {
-      counts = new Map();
-      this.errors.set(apiKey, counts);
-    }
+    const counts = getOrMake(this.errors, apiKey, () => new Map());
     counts.set(errorCode, (counts.get(errorCode) ?? 0) + 1);
   }
 }

@@ -5,6 +5,7 @@
  * The file contains client data in plaintext, so only its owner may read it.
  */
 import { closeSync, fstatSync, lstatSync, openSync, unlinkSync, writeSync, writev } from 'node:fs';
+import { sumOf } from '../../base/collections/sums.ts';
 
 /** Maximum number of queued bytes. Beyond it, writes become synchronous, so a slow disk slows the broker down. */
 const WAITING_BYTES_MAX = 4 * 1024 * 1024;
@@ -142,7 +143,7 @@ export class RecordingFile {
     const positionBytes = this.sizeBytes;
     this.leavingAtBytes = positionBytes;
     const buffers = pieces.map(({ bytes }) => bytes);
-    this.sizeBytes += sizeOf(buffers);
+    this.sizeBytes += sumOf(buffers, (it) => it.length);
     if (this.hasFailed) this.onLeft();
     else this.write(buffers, positionBytes);
   }
@@ -175,12 +176,6 @@ export class RecordingFile {
     this.hasFailed = true;
     this.onFailure(error);
   }
-}
-
-function sizeOf(buffers: readonly Uint8Array[]): number {
-  let sizeBytes = 0;
-  for (const { length } of buffers) sizeBytes += length;
-  return sizeBytes;
 }
 
 function withoutFirst(buffers: readonly Uint8Array[], sizeBytes: number): readonly Uint8Array[] {

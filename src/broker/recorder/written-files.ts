@@ -5,6 +5,7 @@
  * Only appends are tracked, which covers log segments. All other reads are recorded.
  */
 import { partitionPoint } from '../../base/collections/binary-search.ts';
+import { getOrMake } from '../../base/collections/maps.ts';
 
 type Piece = { readonly startBytes: number; readonly sizeBytes: number; readonly storedAt: number };
 
@@ -41,14 +42,10 @@ export class WrittenFiles {
   /** Returns the entry of a file. `sizeBytes` is called only when the file is first opened. */
   open(path: string, sizeBytes: () => number): WrittenFile {
     const [directory, name] = splitPath(path);
-    const files = this.filesIn(directory);
-    let file = files.get(name);
-    if (file === undefined) {
+    return getOrMake(this.filesIn(directory), name, () => {
       const size = sizeBytes();
-      file = { startBytes: size, endBytes: size, pieces: [] };
-      files.set(name, file);
-    }
-    return file;
+      return { startBytes: size, endBytes: size, pieces: [] };
+    });
   }
 
   /** Stops tracking a file that was removed or replaced. */
@@ -124,9 +121,7 @@ export class WrittenFiles {
   }
 
   private filesIn(directory: string): Map<string, WrittenFile> {
-    const files = this.byDirectory.get(directory) ?? new Map<string, WrittenFile>();
-    this.byDirectory.set(directory, files);
-    return files;
+    return getOrMake(this.byDirectory, directory, () => new Map<string, WrittenFile>());
   }
 }
 

@@ -6,6 +6,7 @@
  * way, the broker blocks for up to 2 s, and then takes the log directory offline.
  */
 import { readFileSync } from 'node:fs';
+import { orElse } from '../../base/or-else.ts';
 
 /** File descriptors left free for Node itself, for connections to other nodes, and for clients about to connect. */
 const HEADROOM = 64;
@@ -55,12 +56,8 @@ export function processDescriptors(): DescriptorBudget {
  */
 function readLimit(): number | null {
   if (process.platform !== 'linux') return null;
-  try {
-    const limits = readFileSync('/proc/self/limits', 'latin1');
-    const soft = /^Max open files\s+(\d+|unlimited)/m.exec(limits)?.[1];
-    if (soft === undefined) return null;
-    return soft === 'unlimited' ? Infinity : Number(soft);
-  } catch {
-    return null;
-  }
+  const limits = orElse(() => readFileSync('/proc/self/limits', 'latin1'), '');
+  const soft = /^Max open files\s+(\d+|unlimited)/m.exec(limits)?.[1];
+  if (soft === undefined) return null;
+  return soft === 'unlimited' ? Infinity : Number(soft);
 }

@@ -5,6 +5,7 @@
  *
  * The check changes nothing. `metadata-repair.ts` acts on its result.
  */
+import { orElse } from '../../base/or-else.ts';
 import { METADATA_TOPIC_ID } from '../../base/uuid.ts';
 import { lastOffset } from '../../protocol/records/record-batch.ts';
 import { compareEpochOffset } from '../core/raft/log-position.ts';
@@ -320,10 +321,6 @@ export function problemsOf(check: MetadataCheck): FileProblem[] {
 
 /** Returns the brokers that a node's metadata log registers, or none if the log is unreadable. */
 export function registeredBrokerIds(disk: Disk, directory: string): number[] {
-  try {
-    return [...(checkMetadata(disk, directory, false)?.support.brokerIds ?? [])];
-  } catch {
-    // The caller reports an unreadable directory when it opens that node.
-    return [];
-  }
+  // The caller reports an unreadable directory when it opens that node.
+  return orElse(() => [...(checkMetadata(disk, directory, false)?.support.brokerIds ?? [])], []);
 }

@@ -3,6 +3,7 @@
  * a broker treats a truncated log as the result of a crash, and an empty metadata log as a new cluster.
  */
 import { CLUSTER_METADATA_TOPIC_NAME } from '../../base/internal-topics.ts';
+import { orElse } from '../../base/or-else.ts';
 import { storedText } from '../../base/text/decode-text.ts';
 import type { Disk } from '../log/disk.ts';
 import { META_PROPERTIES_FILE } from './meta-properties.ts';
@@ -78,9 +79,5 @@ export function listFiles(disk: Disk, logDir: string, folder: string = ''): Snap
 function listedFiles(disk: Disk, logDir: string): SnapshotFile[] {
   const path = `${logDir}/${MANIFEST_FILE}`;
   if (!disk.exists(path)) return [];
-  try {
-    return [...JSON.parse(storedText(disk.readFile(path)!)).files];
-  } catch {
-    return [];
-  }
+  return orElse(() => [...JSON.parse(storedText(disk.readFile(path)!)).files], []);
 }

@@ -10,6 +10,7 @@
 
 import { CLUSTER_METADATA_TOPIC_NAME } from '../../base/internal-topics.ts';
 import type { BrokerLogger } from '../../base/logger.ts';
+import { orElse } from '../../base/or-else.ts';
 import type { Prng } from '../../base/prng.ts';
 import { storedText } from '../../base/text/decode-text.ts';
 import { isUuid, randomUuid, type Uuid } from '../../base/uuid.ts';
@@ -303,12 +304,8 @@ export function readMetaProperties(disk: Disk, logDir: string): MetaProperties |
  */
 export function checkMetaProperties(disk: Disk, logDir: string, nodeId: number): string | null {
   const path = `${logDir}/${META_PROPERTIES_FILE}`;
-  let content: Buffer | null = null;
-  try {
-    content = disk.readFile(path);
-  } catch {
-    // `openStorage` reads the file again, and reports a directory that cannot be used.
-  }
+  // If the read fails, `openStorage` reads the file again, and reports a directory that cannot be used.
+  const content = orElse(() => disk.readFile(path), null);
   if (content === null || matchesChecksum(storedText(content))) return null;
   const corrected = correctFlippedBit(content);
   if (corrected === null || parseMetaProperties(String(corrected))?.nodeId !== nodeId)

@@ -8,7 +8,7 @@
  * pool, a read in flight, or the cache. Records are evicted only in `onCompleted`, when no Fetch response is being
  * built. The pool does not hand out a buffer while an unsent response holds a slice of it.
  */
-import { ByteBoundedCache } from '../../base/byte-bounded-cache.ts';
+import { ByteBoundedCache } from '../../base/collections/byte-bounded-cache.ts';
 import { messageOf } from '../../base/error-message.ts';
 import type { RateLimitedWarnings } from '../../base/rate-limited-warnings.ts';
 import type { ByteRange } from '../core/tiering/object-layout.ts';

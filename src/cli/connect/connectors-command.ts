@@ -1,7 +1,7 @@
 /** Defines `odradek connectors` and its options. */
 import { type Command, Option } from 'commander';
 import { DEFAULT_CONNECT_PORT } from '../../services/default-ports.ts';
-import { serviceBrokerOption, wholeNumber } from '../client-command.ts';
+import { serviceBrokerOption, serviceClientOptions, wholeNumber } from '../client-command.ts';
 import { duration } from '../option-values.ts';
 
 const load = (): Promise<typeof import('./connectors.ts')> => import('./connectors.ts');
@@ -63,20 +63,15 @@ export function addConnectors(program: Command): void {
 
 /** Adds a subcommand with the options for connecting to a worker. */
 function subcommand(parent: Command, nameAndArguments: string, description: string): Command {
-  return parent
+  const command = parent
     .command(nameAndArguments)
     .description(description)
     .addOption(serviceBrokerOption('Connect worker'))
     .option(
       '--url <url>',
       `URL of a worker (default: $KAFKA_CONNECT_URL, then the broker's, then http://127.0.0.1:${DEFAULT_CONNECT_PORT})`,
-    )
-    .option(
-      '--user <name:password>',
-      'use HTTP Basic authentication (default password: $ODRADEK_PASSWORD)',
-    )
-    .option('--tls-ca <file>', 'trust the CA certificates in this file')
-    .option('--json', 'print JSON');
+    );
+  return serviceClientOptions(command);
 }
 
 function withWait(command: Command): Command {

@@ -1,9 +1,9 @@
 /** `odradek connectors`: manages the connectors of Odradek's workers or Apache Kafka's. */
 
+import { hasSameEntries } from '../../base/collections/equality.ts';
 import { jsonMembers } from '../../base/json/json-members.ts';
 import { causesRootFirst } from '../../base/text/stack-trace.ts';
 import { UserError } from '../../base/user-error.ts';
-import { haveSameEntries } from '../../connect/core/config-records.ts';
 import type { StatusJson } from '../../connect/http/connector-json.ts';
 import { readConnectorFiles } from '../../connect/start/connector-files.ts';
 import { invalidConnectorText } from '../../connect/worker/herder/api-error.ts';
@@ -111,7 +111,7 @@ export async function applyConnectors(
     const name = config.get('name')!;
     const path = connectorPath(name, '/config');
     const stored = await client.find<Config>(path);
-    const isUnchanged = stored !== null && haveSameEntries(new Map(Object.entries(stored)), config);
+    const isUnchanged = stored !== null && hasSameEntries(new Map(Object.entries(stored)), config);
     try {
       if (!isUnchanged) await client.send('PUT', path, JSON.stringify(Object.fromEntries(config)));
     } catch (error) {

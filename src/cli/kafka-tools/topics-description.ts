@@ -13,6 +13,13 @@ import { printLine } from '../output.ts';
 import type { ToolOptions } from './tool-options.ts';
 import { findTopics } from './topic-lookup.ts';
 
+export const REPORTS: readonly string[] = [
+  'under-replicated-partitions',
+  'under-min-isr-partitions',
+  'at-min-isr-partitions',
+  'unavailable-partitions',
+];
+
 type Partition = DescribeTopicPartitionsResponsePartition & {
   readonly reassignment: Reassignment | undefined;
 };
@@ -25,12 +32,7 @@ export async function describeTopics(admin: Admin, options: ToolOptions): Promis
   const configsByTopic = await fetchConfigs(admin, names);
   const brokers = await admin.cluster.brokers();
   const liveBrokers = new Set(brokers.map(({ nodeId }) => nodeId));
-  const isReport = [
-    'under-replicated-partitions',
-    'under-min-isr-partitions',
-    'at-min-isr-partitions',
-    'unavailable-partitions',
-  ].some((report) => options.has(report));
+  const isReport = REPORTS.some((report) => options.has(report));
   const onlyOverridden = options.has('topics-with-overrides');
   for (const topic of topics) {
     const configs = configsByTopic.get(topic.name) ?? [];

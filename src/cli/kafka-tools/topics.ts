@@ -15,15 +15,9 @@ import {
 } from './kafka-tool.ts';
 import { type ToolOptions, UsageError } from './tool-options.ts';
 import { findTopics } from './topic-lookup.ts';
-import { describeTopics } from './topics-description.ts';
+import { describeTopics, REPORTS } from './topics-description.ts';
 
 const ACTIONS = ['list', 'describe', 'create', 'alter', 'delete'];
-const REPORTS = [
-  'under-replicated-partitions',
-  'under-min-isr-partitions',
-  'at-min-isr-partitions',
-  'unavailable-partitions',
-];
 const REPLICATION_FACTOR_MAX = 32_767;
 const USE_CONFIGS = ' (To alter topic configurations, the kafka-configs tool can be used.)';
 

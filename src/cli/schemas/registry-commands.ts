@@ -7,6 +7,7 @@ import {
   connectionOptions,
   logLevelOption,
   serviceBrokerOption,
+  serviceClientOptions,
   wholeNumber,
 } from '../client-command.ts';
 
@@ -45,20 +46,15 @@ export function addSchemaRegistry(program: Command): void {
 
 /** Adds a subcommand with the options for connecting to a registry. */
 function schemasCommand(parent: Command, nameAndArguments: string, description: string): Command {
-  return parent
+  const command = parent
     .command(nameAndArguments)
     .description(description)
     .addOption(serviceBrokerOption('schema registry'))
     .option(
       '-r, --registry <url>',
       "schema registry URL (default: $SCHEMA_REGISTRY_URL, then the broker's, then http://127.0.0.1:8081)",
-    )
-    .option(
-      '--user <name:password>',
-      'use HTTP Basic authentication (default password: $ODRADEK_PASSWORD)',
-    )
-    .option('--tls-ca <file>', 'trust the CA certificates in this file')
-    .option('--json', 'print JSON');
+    );
+  return serviceClientOptions(command);
 }
 
 function schemaOptions(command: Command): Command {

@@ -1,5 +1,6 @@
 /** `odradek transactions find-hanging`: finds open transactions that no coordinator will end. */
 
+import { getOrMake } from '../../base/collections/maps.ts';
 import { UserError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import { checkResponse, MissingTopicError } from '../../client/kafka-error.ts';
@@ -90,9 +91,7 @@ async function partitionsByBroker(
       if (brokerId !== undefined && !replicaNodes.includes(brokerId)) continue;
       const queried = brokerId ?? leaderId;
       if (queried < 0) throw new UserError(`${name}-${partitionIndex} has no leader`);
-      const ofBroker = byBroker.get(queried) ?? [];
-      ofBroker.push({ topic: name!, partition: partitionIndex });
-      byBroker.set(queried, ofBroker);
+      getOrMake(byBroker, queried, () => []).push({ topic: name!, partition: partitionIndex });
     }
   }
   if (!isFound) throw new UserError(`${onlyTopic} has no partition ${onlyPartition}`);

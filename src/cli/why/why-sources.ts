@@ -1,4 +1,5 @@
 /** The two sources of `odradek why`: the brokers themselves, and their admin servers. */
+import { groupBy } from '../../base/collections/maps.ts';
 import { UserError } from '../../base/user-error.ts';
 import { type Explanation, explanation } from '../../broker/core/why/explanation.ts';
 import { currentFindings } from '../../broker/core/why/findings.ts';
@@ -119,12 +120,7 @@ function merge(responses: readonly WhyResponse[]): Explanation[] {
   const gapsOf = ({ unasked = [] }: WhyResponse): number => unasked.length;
   for (const { explanations = [] } of responses.toSorted((a, b) => gapsOf(a) - gapsOf(b))) {
     // One response can explain several clients with the same client id.
-    const own = new Map<string, Explanation[]>();
-    for (const it of explanations) {
-      const key = `${it.kind} ${it.name}`;
-      own.set(key, [...(own.get(key) ?? []), it]);
-    }
-    for (const [key, found] of own) {
+    for (const [key, found] of groupBy(explanations, (it) => `${it.kind} ${it.name}`)) {
       const isStuck = (list: readonly Explanation[]): boolean =>
         list.some((it) => it.reasons.length > 0);
       const known = bySubject.get(key);

@@ -1,7 +1,7 @@
 /** Encodes and decodes JSON Web Tokens. `jose` does not fit, because the claims of a template may have large integers. */
 
 import { stringifyExactly } from '../../base/json/exact-json.ts';
-import { isObject } from '../../base/json/is-object.ts';
+import { tryParseObject } from '../../base/json/try-parse.ts';
 
 export type JsonRecord = { readonly [name: string]: unknown };
 
@@ -14,15 +14,5 @@ export function encodeJwtParts(header: JsonRecord, claims: JsonRecord): string {
 
 /** Returns the claims without verifying them. An opaque token has none. */
 export function claimsOf(token: string): JsonRecord {
-  return fieldsOf(Buffer.from(token.split('.')[1] ?? '', 'base64url').toString());
-}
-
-/** Returns the fields of a JSON object. Any other text has none. */
-export function fieldsOf(text: string): JsonRecord {
-  try {
-    const value: unknown = JSON.parse(text);
-    return isObject(value) ? value : {};
-  } catch {
-    return {};
-  }
+  return tryParseObject(Buffer.from(token.split('.')[1] ?? '', 'base64url').toString()) ?? {};
 }

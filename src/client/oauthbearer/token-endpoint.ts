@@ -2,6 +2,7 @@
 import type * as Https from 'node:https';
 import { type Backoff, backoffMs } from '../../base/backoff.ts';
 import { messageOf } from '../../base/error-message.ts';
+import { tryParseObject } from '../../base/json/try-parse.ts';
 import { loadPackage } from '../../base/load-package.ts';
 import { type BufferedResponse, sendHttpRequest } from '../../http/http-request.ts';
 import { isTemporaryStatus } from '../../http/storage-request.ts';
@@ -9,7 +10,7 @@ import { nowMs, wallMs } from '../../platform/real-time.ts';
 import { sleep, TIMER_MAX_MS } from '../../platform/timers.ts';
 import { clientTlsOf, tlsProblemOf } from '../../platform/tls/client-tls.ts';
 import { KafkaError, propertyError } from '../kafka-error.ts';
-import { claimsOf, fieldsOf } from './jwt.ts';
+import { claimsOf } from './jwt.ts';
 import type { LoginSettings } from './login-settings.ts';
 import type { TokenRequest } from './token-request.ts';
 
@@ -92,7 +93,7 @@ export class TokenEndpoint {
   }
 
   private tokenOf({ status, body }: BufferedResponse): IssuedToken {
-    const fields = fieldsOf(body.toString().trim());
+    const fields = tryParseObject(body.toString().trim()) ?? {};
     const textsOf = (...names: string[]): string[] =>
       names
         .map((name) => fields[name])

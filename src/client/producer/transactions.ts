@@ -1,12 +1,4 @@
-/**
- * A transactional producer's state and its requests to the coordinators (KIP-98, KIP-447).
- *
- * The cluster's `transaction.version` selects the protocol. In version 1 the producer adds each
- * partition and group to the transaction before it writes there. In version 2 (KIP-890) the brokers
- * do that, and every transaction ends with a new epoch. Brokers infer the protocol from the API
- * versions, so version 1 must not use the newest ones.
- */
-import { ZERO_UUID } from '../../base/uuid.ts';
+import { getOrMake } from '../../base/collections/maps.ts';
 import type { Api } from '../../protocol/api.ts';
 import { ErrorCode, isRetriable } from '../../protocol/error-codes.ts';
 import { addOffsetsToTxn } from '../../protocol/generated/add-offsets-to-txn.ts';
@@ -20,7 +12,7 @@ import {
 import { txnOffsetCommit } from '../../protocol/generated/txn-offset-commit.ts';
 import { initProducerId } from '../apis.ts';
 import type { Client } from '../client.ts';
-import type { GroupMetadata, NewOffset } from '../commit-offsets.ts';
+import { commitTopicsOf, type GroupMetadata, type NewOffset } from '../commit-offsets.ts';
 import { Coordinator } from '../coordinator.ts';
 import { checkResponse, KafkaError } from '../kafka-error.ts';
 import { groupByTopic, type TopicPartition, topicPartitionKey } from '../partition-offsets.ts';
@@ -46,7 +38,7 @@ const VERSION_2_APIS: typeof VERSION_1_APIS = {
   txnOffsetCommit: { ...txnOffsetCommit, maxVersion: 5 },
   endTxn,
 };
-const FENCED_ERRORS: readonly (number | null)[] = [
+export const FENCED_ERRORS: readonly (number | null)[] = [
   ErrorCode.PRODUCER_FENCED,
   ErrorCode.INVALID_PRODUCER_EPOCH,
   ErrorCode.INVALID_PRODUCER_ID_MAPPING,
@@ -216,26 +208,16 @@ export class Transactions {
 
   private commitOffsets(offsets: readonly NewOffset[], group: GroupMetadata): Promise<void> {
     const { groupId, memberId, generationId, groupInstanceId = null } = group;
-    const coordinator =
-      this.coordinatorByGroup.get(groupId) ?? Coordinator.ofGroup(this.client, groupId);
-    this.coordinatorByGroup.set(groupId, coordinator);
-    const topics = [...groupByTopic(offsets)].map(([name, ofTopic]) => ({
-      name,
-      topicId: ZERO_UUID,
-      partitions: ofTopic.map(({ partition, offset, leaderEpoch = -1, metadata = '' }) => ({
-        partitionIndex: partition,
-        committedOffset: offset,
-        committedLeaderEpoch: leaderEpoch,
-        committedMetadata: metadata,
-      })),
-    }));
+    const coordinator = getOrMake(this.coordinatorByGroup, groupId, () =>
+      Coordinator.ofGroup(this.client, groupId),
+    );
     const request = {
       ...this.ids(),
       groupId,
       memberId,
       generationIdOrMemberEpoch: generationId,
       groupInstanceId,
-      topics,
+      topics: commitTopicsOf(offsets),
     };
     return this.retrying(async () => {
       const response = await coordinator.request(this.apis.txnOffsetCommit, request);

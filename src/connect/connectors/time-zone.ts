@@ -1,4 +1,5 @@
 /** Converts between instants and local times, with the time zone database of `Intl`. */
+import { orElse } from '../../base/or-else.ts';
 import { floorMod } from '../../base/text/java-date/calendar.ts';
 import { zoneOffsets } from '../../base/zone-offsets.ts';
 import { DAY_MS } from '../data/schemas.ts';
@@ -65,10 +66,6 @@ export class TimeZone {
 
 /** Returns why a zone is invalid, or undefined. */
 export function checkTimeZone(id: string): string | undefined {
-  try {
-    new TimeZone(id);
-    return undefined;
-  } catch {
-    return 'Expected a time zone such as UTC, Europe/Prague or GMT+8';
-  }
+  const isValid = orElse(() => new TimeZone(id), null) !== null;
+  return isValid ? undefined : 'Expected a time zone such as UTC, Europe/Prague or GMT+8';
 }

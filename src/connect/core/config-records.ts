@@ -3,7 +3,8 @@
  * an Odradek worker can take over from each other.
  */
 import { isObject } from '../../base/json/is-object.ts';
-import { type LogEntry, parseObject } from './log-entry.ts';
+import { tryParseObject } from '../../base/json/try-parse.ts';
+import type { LogEntry } from './log-entry.ts';
 
 /** A config as text, with its `${provider:…}` variables unresolved. */
 export type Properties = ReadonlyMap<string, string>;
@@ -84,7 +85,7 @@ export function decodeConfigRecord({
     if (prefix === 'target-state') return { type: 'target-state', connector: name, state: null };
     return 'ignored';
   }
-  const fields = parseObject(value);
+  const fields = tryParseObject(value);
   return (fields && decodeFields(prefix, name, fields)) ?? 'malformed';
 }
 
@@ -142,8 +143,4 @@ function isCount(value: unknown): value is number {
 
 export function classNameOf(config: Properties): string {
   return config.get('connector.class')?.trim() ?? '';
-}
-
-export function haveSameEntries(a: Properties, b: Properties): boolean {
-  return a.size === b.size && [...a].every(([name, value]) => b.get(name) === value);
 }

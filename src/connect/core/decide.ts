@@ -1,11 +1,6 @@
 /** Turns a command into records of the config topic. Only the leader decides, one command at a time. */
-import {
-  type ConfigRecord,
-  haveSameEntries,
-  type Properties,
-  type RestartScope,
-  type TargetState,
-} from './config-records.ts';
+import { hasSameEntries } from '../../base/collections/equality.ts';
+import type { ConfigRecord, Properties, RestartScope, TargetState } from './config-records.ts';
 import type { ConfigState, StoredConnector } from './config-state.ts';
 
 export type Command = { readonly connector: string } & (
@@ -61,7 +56,7 @@ function put(state: ConfigState, command: Extract<Command, { type: 'put' }>): Co
   if (stored !== undefined) {
     // As in Apache Kafka, an unchanged config restarts the connector but not its tasks.
     const restart = { type: 'restart', connector, includeTasks: false, onlyFailed: false } as const;
-    return [haveSameEntries(stored.config, config) ? restart : record];
+    return [hasSameEntries(stored.config, config) ? restart : record];
   }
   // An interrupted creation or deletion may have left a target state behind.
   if (initialState === undefined && state.targetState(connector) === 'STARTED') return [record];
@@ -75,7 +70,7 @@ function put(state: ConfigState, command: Extract<Command, { type: 'put' }>): Co
 function hasTasks(stored: StoredConnector, tasks: readonly Properties[]): boolean {
   if (stored.tasks.length !== tasks.length) return false;
   if (tasks.length > 0 && stored.tasksOffset < stored.configOffset) return false;
-  return tasks.every((config, task) => haveSameEntries(config, stored.tasks[task]!));
+  return tasks.every((config, task) => hasSameEntries(config, stored.tasks[task]!));
 }
 
 function taskRecords(connector: string, tasks: readonly Properties[]): ConfigRecord[] {

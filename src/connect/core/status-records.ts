@@ -1,6 +1,7 @@
 /** The records of the status topic, in the format of Apache Kafka's KafkaStatusBackingStore. */
+import { tryParseObject } from '../../base/json/try-parse.ts';
 import { excerpt } from '../../base/text/excerpt.ts';
-import { type LogEntry, parseObject } from './log-entry.ts';
+import type { LogEntry } from './log-entry.ts';
 import type { TaskId } from './task-id.ts';
 
 const STATES = ['UNASSIGNED', 'RUNNING', 'PAUSED', 'FAILED', 'RESTARTING', 'STOPPED'] as const;
@@ -58,7 +59,7 @@ export function encodeStatusRecord(record: StatusRecord): LogEntry {
 
 /** Returns null for a malformed record. */
 export function decodeStatusRecord({ key, value }: LogEntry): StatusRecord | null {
-  const fields = value === null ? undefined : parseObject(value);
+  const fields = value === null ? undefined : tryParseObject(value);
   if (fields === null) return null;
   const [, topic, connector] = TOPIC_KEY.exec(key) ?? [];
   if (topic !== undefined && connector !== undefined) {

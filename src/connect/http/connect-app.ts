@@ -1,6 +1,7 @@
 /** A Connect worker with the REST API of Apache Kafka 4.3. */
 
 import type { FastifyInstance } from 'fastify';
+import { hasSameEntries } from '../../base/collections/equality.ts';
 import type { BrokerLogger } from '../../base/logger.ts';
 import { UserError } from '../../base/user-error.ts';
 import { BrokerPasswordVerifier } from '../../client/broker-password-verifier.ts';
@@ -11,7 +12,7 @@ import { isSameOrigin } from '../../http/request-guard.ts';
 import { admitCallers, refuseUnrouted, sendError } from '../../http/service-app.ts';
 import type { ApiSettings } from '../../http/service-server.ts';
 import { hostAndPortText } from '../../protocol/config/endpoints.ts';
-import { encodeConfigRecord, haveSameEntries, type Properties } from '../core/config-records.ts';
+import { encodeConfigRecord, type Properties } from '../core/config-records.ts';
 import { decide } from '../core/decide.ts';
 import { ConnectError } from '../data/errors.ts';
 import { InvalidOffsetsError } from '../data/positions.ts';
@@ -111,7 +112,7 @@ async function checkInitial(
 async function storeInitial({ core, configStore }: Herder, config: Properties): Promise<void> {
   const connector = config.get('name')!;
   const stored = core.config.connectors.get(connector);
-  if (stored !== undefined && haveSameEntries(stored.config, config)) return;
+  if (stored !== undefined && hasSameEntries(stored.config, config)) return;
   await configStore.write(
     decide(core.config, { type: 'put', connector, config }).map(encodeConfigRecord),
   );

@@ -1,4 +1,5 @@
 /** The handlers for the cluster's health, its overview and its findings. */
+import { sum } from '../../base/collections/sums.ts';
 import { withoutRepeats } from '../../broker/core/why/findings.ts';
 import { explanationsAbout } from '../../broker/core/why/subjects.ts';
 import type { Request } from '../../http/fastify.ts';
@@ -17,7 +18,7 @@ import type {
   Overview,
   PastLag,
 } from './overview-types.ts';
-import { brokersOf, groupLagsOf, problemsOf, sum } from './summary.ts';
+import { brokersOf, groupLagsOf, problemsOf } from './summary.ts';
 
 const FINDINGS_MAX = 100;
 /** The number of findings, topics and groups on the overview. */

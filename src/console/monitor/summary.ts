@@ -1,5 +1,6 @@
 /** Computes the figures of the overview from one sample, and its rates from two. */
 
+import { sum } from '../../base/collections/sums.ts';
 import type { Cause } from '../../broker/core/why/explanation.ts';
 import { formatCount, formatList } from '../../broker/core/why/formatting.ts';
 import { nodeProblems } from '../../broker/core/why/why-broker.ts';
@@ -16,10 +17,6 @@ import type {
   TopicActivity,
 } from './overview-types.ts';
 import type { Sample } from './sample.ts';
-
-export function sum(numbers: readonly number[]): number {
-  return numbers.reduce((a, b) => a + b, 0);
-}
 
 export function brokersOf({ brokers, topics, facts, logDirsByBroker }: Sample): BrokerSummary[] {
   const countsById = new Map(brokers.map(({ nodeId }) => [nodeId, { leaders: 0, replicas: 0 }]));

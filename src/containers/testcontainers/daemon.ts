@@ -7,6 +7,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { text as readText } from 'node:stream/consumers';
 import { messageOf } from '../../base/error-message.ts';
+import { tryParseJson } from '../../base/json/try-parse.ts';
 import { readUserProperties } from '../../platform/files/user-file.ts';
 import { isLoopback } from '../../services/client-listener.ts';
 import { splitReference } from '../image/images.ts';
@@ -178,9 +179,5 @@ type DockerJson = {
 };
 
 function parseObject(text: string): DockerJson {
-  try {
-    return JSON.parse(text) ?? {};
-  } catch {
-    return {};
-  }
+  return tryParseJson(text) ?? {};
 }

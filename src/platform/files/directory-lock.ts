@@ -13,6 +13,7 @@ import { readFile, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isFullDiskError } from '../../base/full-disk.ts';
 import { HaltError } from '../../base/halt.ts';
+import { orElse } from '../../base/or-else.ts';
 import { clearTimeout, nowMs, setTimeout, wallMs } from '../real-time.ts';
 import { sleep } from '../timers.ts';
 import {
@@ -227,11 +228,7 @@ class HeldLock {
    * failure.
    */
   isOwn(kernelLocks: string): boolean {
-    try {
-      return this.isOwnAs(readFileSync(this.path, 'utf8'), kernelLocks);
-    } catch {
-      return true;
-    }
+    return orElse(() => this.isOwnAs(readFileSync(this.path, 'utf8'), kernelLocks), true);
   }
 
   /** Updates the lock's modification time. Returns false if another broker owns the lock. */

@@ -17,6 +17,8 @@ import {
   writeSync,
 } from 'node:fs';
 import { hostname } from 'node:os';
+import { tryParseJson } from '../../base/json/try-parse.ts';
+import { orElse } from '../../base/or-else.ts';
 import { storedText } from '../../base/text/decode-text.ts';
 import { newUuid } from '../new-uuid.ts';
 
@@ -128,19 +130,11 @@ export function parseHolder(text: string): LockHolder | null {
   return {
     processId: Number(processId),
     processStart,
-    place: place === '' ? null : parseHostIdentity(place),
+    place: place === '' ? null : (tryParseJson(place) as LockHolder['place']),
     isGuarded: marks.includes(LockMark.GUARDED),
     isReleased: marks.includes(LockMark.RELEASED),
     note: marks.findLast((it) => it.startsWith(LockMark.NOTE))?.slice(LockMark.NOTE.length) ?? '',
   };
-}
-
-function parseHostIdentity(text: string): LockHolder['place'] {
-  try {
-    return JSON.parse(text) as LockHolder['place'];
-  } catch {
-    return null;
-  }
 }
 
 let place: HostIdentity | null = null;
@@ -149,17 +143,9 @@ export function localHostIdentity(): HostIdentity {
   place ??= {
     hostName: hostname(),
     bootId: readProcFile('sys/kernel/random/boot_id') || hostname(),
-    pidNamespace: readPidNamespace(),
+    pidNamespace: orElse(() => readlinkSync('/proc/self/ns/pid'), ''),
   };
   return place;
-}
-
-function readPidNamespace(): string {
-  try {
-    return readlinkSync('/proc/self/ns/pid');
-  } catch {
-    return '';
-  }
 }
 
 /**
@@ -175,9 +161,5 @@ export function processStartTime(processId: number): string {
 
 /** Reads a file below `/proc`. Returns '' if it is unavailable, as on other systems than Linux. */
 export function readProcFile(name: string): string {
-  try {
-    return readFileSync(`/proc/${name}`, 'utf8').trim();
-  } catch {
-    return '';
-  }
+  return orElse(() => readFileSync(`/proc/${name}`, 'utf8').trim(), '');
 }

@@ -3,6 +3,7 @@
 import { closeSync, fstatSync, openSync, readdirSync, statfsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { orElse } from '../../base/or-else.ts';
 import { startProcess } from '../process/child-process.ts';
 import { processAgeMs } from '../process/process-table.ts';
 import { wallMs } from '../real-time.ts';
@@ -123,22 +124,14 @@ function isRunning({ processId, processStart, place }: LockHolder, lock: LockIno
  */
 function isOpenHere({ device, inode }: LockInode, descriptor: number | undefined): boolean {
   return (descriptor === undefined ? listDescriptors() : [descriptor]).some((file) => {
-    try {
-      const { dev, ino } = fstatSync(file);
-      return ino === inode && dev === device;
-    } catch {
-      return false;
-    }
+    const stats = orElse(() => fstatSync(file), null);
+    return stats?.ino === inode && stats.dev === device;
   });
 }
 
 /** Returns the open file descriptors of this process. The list is empty on Windows, which has no `/dev/fd`. */
 function listDescriptors(): number[] {
-  try {
-    return readdirSync('/dev/fd').map(Number);
-  } catch {
-    return [];
-  }
+  return orElse(() => readdirSync('/dev/fd').map(Number), []);
 }
 
 export function isOnLocalFileSystem(directory: string): boolean {
@@ -179,12 +172,8 @@ export function takeKernelLock(file: number): Promise<boolean | null> {
 
 /** Whether the holder of a kernel-locked file has exited. Resolves to null if that cannot be determined. */
 export async function hasHolderExited(path: string): Promise<boolean | null> {
-  let file: number;
-  try {
-    file = openSync(path, 'r');
-  } catch {
-    return null;
-  }
+  const file = orElse(() => openSync(path, 'r'), null);
+  if (file === null) return null;
   try {
     return await takeKernelLock(file);
   } finally {

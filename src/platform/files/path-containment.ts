@@ -1,6 +1,7 @@
 /** Compares paths as the operating system resolves them. */
 import { readlinkSync, realpathSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
+import { orElse } from '../../base/or-else.ts';
 
 /** The limit of Linux, beyond which the path cannot be opened anyway. */
 const LINKS_MAX = 40;
@@ -20,17 +21,9 @@ export function realPathOf(path: string, linksLeft: number = LINKS_MAX): string 
     if (parent === path) return resolve(path);
     const directory = realPathOf(parent, linksLeft);
     const missing = join(directory, basename(path));
-    const target = linksLeft > 0 ? linkTarget(missing) : null;
+    const target = linksLeft > 0 ? orElse(() => readlinkSync(missing), null) : null;
     if (target === null) return missing;
     // `join` would remove a `..` before the links in front of it are resolved.
     return realPathOf(isAbsolute(target) ? target : directory + sep + target, linksLeft - 1);
-  }
-}
-
-function linkTarget(path: string): string | null {
-  try {
-    return readlinkSync(path);
-  } catch {
-    return null;
   }
 }

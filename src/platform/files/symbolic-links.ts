@@ -3,14 +3,11 @@
  * one in place of any file whose name Odradek chooses.
  */
 import { lstatSync, unlinkSync } from 'node:fs';
+import { orElse } from '../../base/or-else.ts';
 
 /** Returns false also for a path that cannot be reached. A Windows junction counts as a link. */
 export function isLink(path: string): boolean {
-  try {
-    return lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true;
-  } catch {
-    return false;
-  }
+  return orElse(() => lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true, false);
 }
 
 /** Removes a link at `path`, so that the next write creates a file there. Returns `path`. */

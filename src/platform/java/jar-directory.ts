@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { messageOf } from '../../base/error-message.ts';
+import { orElse } from '../../base/or-else.ts';
 import { UserError } from '../../base/user-error.ts';
 import { makeDirectories } from '../files/make-directories.ts';
 import { copyDependencies, type Dependency, type Download, type DownloadOptions } from './maven.ts';
@@ -97,11 +98,7 @@ function isComplete({ path, dependencies }: JarDirectory): boolean {
 }
 
 function readManifest(path: string): Manifest | null {
-  try {
-    return JSON.parse(readFileSync(join(path, MANIFEST), 'utf8')) as Manifest;
-  } catch {
-    return null;
-  }
+  return orElse(() => JSON.parse(readFileSync(join(path, MANIFEST), 'utf8')) as Manifest, null);
 }
 
 /** The copies are readable for the other users of a shared cache. */

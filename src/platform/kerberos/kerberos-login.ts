@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { lookup, lookupService } from 'node:dns/promises';
 import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';
+import { getOrMake } from '../../base/collections/maps.ts';
 import { RecentItems } from '../../base/collections/recent-items.ts';
 import { UserError } from '../../base/user-error.ts';
 import type {
@@ -113,13 +114,10 @@ export class KerberosLogin {
   }
 
   private serverAt(host: string): Server {
-    let server = this.serversByHost.get(host);
-    if (server === undefined) {
-      const tickets = new TicketSlot(this.config, () => this.fetchServiceTicket(host));
-      server = { tickets, unconfirmedSinceMs: Infinity };
-      this.serversByHost.set(host, server);
-    }
-    return server;
+    return getOrMake(this.serversByHost, host, () => ({
+      tickets: new TicketSlot(this.config, () => this.fetchServiceTicket(host)),
+      unconfirmedSinceMs: Infinity,
+    }));
   }
 
   /** Prefers a newer TGT in the cache, as Java does, then a new one from the keytab, and last renews the one it holds. */

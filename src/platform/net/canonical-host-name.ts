@@ -4,16 +4,13 @@
  */
 import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
+import { orElse } from '../../base/or-else.ts';
 
 const HOSTS_FILE = '/etc/hosts';
 
 export function canonicalHostName(): string {
   const name = hostname();
-  try {
-    return canonicalNameIn(readFileSync(HOSTS_FILE, 'utf8'), name);
-  } catch {
-    return name;
-  }
+  return orElse(() => canonicalNameIn(readFileSync(HOSTS_FILE, 'utf8'), name), name);
 }
 
 /**

@@ -10,6 +10,7 @@ import { randomInt } from 'node:crypto';
 import type * as Dgram from 'node:dgram';
 import { readFileSync } from 'node:fs';
 import { loadPackage } from '../../base/load-package.ts';
+import { orElse } from '../../base/or-else.ts';
 
 /** `end` is exclusive. */
 export type PortRange = { readonly first: number; readonly end: number };
@@ -33,15 +34,6 @@ export function lastingRange(ephemeralRange: string): PortRange {
   return [below, above].find(({ first, end }) => end - first >= RANGE_SIZE_MIN) ?? USUAL_RANGE;
 }
 
-function readEphemeralRange(): string {
-  try {
-    return readFileSync(EPHEMERAL_RANGE_FILE, 'latin1');
-  } catch {
-    // Other systems have no such file, and a sandbox may hide it.
-    return '';
-  }
-}
-
 /**
  * Calls `use` with random, unclaimed ports, and resolves to its first result that is not null. `use` returns null for a
  * port that is taken. Rejects if no port is left on `host`.
@@ -50,7 +42,9 @@ export async function withLastingPort<Result>(
   host: string,
   use: (port: number) => Promise<Result | null>,
 ): Promise<Result> {
-  const { first, end } = lastingRange(readEphemeralRange());
+  // Only Linux has this file, and a sandbox may hide it.
+  const ephemeralRange = orElse(() => readFileSync(EPHEMERAL_RANGE_FILE, 'latin1'), '');
+  const { first, end } = lastingRange(ephemeralRange);
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
     const port = randomInt(first, end);
     const result = port === BLOCKED_PORT || (await isClaimed(port)) ? null : await use(port);

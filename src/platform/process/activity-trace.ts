@@ -8,6 +8,7 @@ import { createHook, executionAsyncResource } from 'node:async_hooks';
 import { writeSync } from 'node:fs';
 import { getHeapStatistics } from 'node:v8';
 import { resourceLimits } from 'node:worker_threads';
+import { tryParseJson } from '../../base/json/try-parse.ts';
 import { setImmediate, setTimeout } from '../real-time.ts';
 
 export const ACTIVITY_FD = 4;
@@ -87,11 +88,7 @@ export class ActivityReader {
 
   /** The activity that is running, or that was running when the child ended. */
   get last(): ActivityStart | null {
-    try {
-      return JSON.parse(this.tail.toString().split('\n')[0]!) as ActivityStart | null;
-    } catch {
-      return null;
-    }
+    return tryParseJson(this.tail.toString().split('\n')[0]!) as ActivityStart | null;
   }
 
   read(chunk: Buffer): void {

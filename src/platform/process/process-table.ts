@@ -4,6 +4,7 @@
  */
 
 import { readFileSync } from 'node:fs';
+import { orElse } from '../../base/or-else.ts';
 import { outputOf, runProcessSync } from './child-process.ts';
 
 export type ProcessInfo = { readonly parentId: number; readonly commandLine: string };
@@ -43,11 +44,7 @@ export function isChildOf(id: number, parentId: number): boolean {
 
 /** Returns a process's resident memory that no file backs, or null if Linux's `/proc` does not report it. */
 export function anonymousMemoryBytes(id: number): number | null {
-  try {
-    return readLinuxStatus(id, 'RssAnon') * 1024;
-  } catch {
-    return null;
-  }
+  return orElse(() => readLinuxStatus(id, 'RssAnon') * 1024, null);
 }
 
 /**

@@ -5,6 +5,7 @@
  * ms). Other systems offer only the CPU time of the whole process, including the GC, compiler and I/O threads.
  */
 import { closeSync, openSync, readSync } from 'node:fs';
+import { orElse } from '../../base/or-else.ts';
 
 type CpuUsage = () => NodeJS.CpuUsage;
 
@@ -56,9 +57,5 @@ export class ThreadClock {
 
 function tryOpen(): number | null {
   if (process.platform !== 'linux') return null;
-  try {
-    return openSync(LINUX_PATH, 'r');
-  } catch {
-    return null;
-  }
+  return orElse(() => openSync(LINUX_PATH, 'r'), null);
 }

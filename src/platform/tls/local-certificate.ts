@@ -4,6 +4,7 @@
  */
 import { generateKeyPairSync, randomBytes, X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
+import { orElse } from '../../base/or-else.ts';
 import { pemOf } from './pem.ts';
 import { issueCertificate, type Subject } from './x509.ts';
 import {
@@ -70,11 +71,7 @@ export function newLocalCertificate(names: readonly string[], wallMs: number): L
 
 /** Whether a text is a certificate or a CA that `newLocalCertificate` has returned. */
 export function isGenerated(pem: string): boolean {
-  try {
-    return new X509Certificate(pem).issuer.startsWith(`CN=${CA_NAME} `);
-  } catch {
-    return false;
-  }
+  return orElse(() => new X509Certificate(pem).issuer.startsWith(`CN=${CA_NAME} `), false);
 }
 
 /** Whether an existing certificate matches its CA, covers `names` and is not about to expire. */

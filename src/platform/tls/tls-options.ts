@@ -3,6 +3,7 @@
 import { X509Certificate } from 'node:crypto';
 import { createSecureContext, type SecureContextOptions } from 'node:tls';
 import { messageOf } from '../../base/error-message.ts';
+import { orElse } from '../../base/or-else.ts';
 import { UserError } from '../../base/user-error.ts';
 import { ConfigError } from '../../protocol/config/config-value.ts';
 import type { StoreSource, TlsConfig } from '../../protocol/config/tls-config.ts';
@@ -140,12 +141,7 @@ function findOpenSslCiphers(suites: readonly string[]): string | null {
   if (suites.every((it) => /^(?:TLS|SSL)_\w+$/.test(it))) return null;
   const ciphers = suites.join(':');
   if (/(?:TLS|SSL)_\w+_WITH_/.test(ciphers)) return null;
-  try {
-    createSecureContext({ ciphers });
-    return ciphers;
-  } catch {
-    return null;
-  }
+  return orElse(() => createSecureContext({ ciphers }), null) === null ? null : ciphers;
 }
 
 function ciphersOf(suites: readonly string[]): string {

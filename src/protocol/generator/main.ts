@@ -4,13 +4,14 @@
  */
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { orElse } from '../../base/or-else.ts';
 import { generateAll, packageRoot } from './generate.ts';
 
 const files = generateAll();
 let written = 0;
 for (const [path, content] of files) {
   const target = join(packageRoot, path);
-  if (contentOf(target) === content) continue;
+  if (orElse(() => readFileSync(target, 'utf8'), null) === content) continue;
   writeFileSync(target, content);
   written++;
 }
@@ -19,11 +20,3 @@ for (const name of readdirSync(join(packageRoot, folder))) {
   if (!files.has(`${folder}/${name}`)) rmSync(join(packageRoot, folder, name));
 }
 console.log(`${files.size} generated files, ${written} written`);
-
-function contentOf(path: string): string | null {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return null;
-  }
-}

@@ -1,5 +1,5 @@
 /** Parses schemas together with their references. Parsing dominates the registry's work, so results are cached. */
-import { ByteBoundedCache } from '../../base/byte-bounded-cache.ts';
+import { ByteBoundedCache } from '../../base/collections/byte-bounded-cache.ts';
 import { md5 } from '../../base/hash.ts';
 import type {
   Reference,

@@ -5,6 +5,7 @@
 import { hash } from 'node:crypto';
 import type { FastifyInstance } from 'fastify';
 import { RecentItems } from '../../base/collections/recent-items.ts';
+import { tryParseJson } from '../../base/json/try-parse.ts';
 import { excerpt } from '../../base/text/excerpt.ts';
 import type { Request } from '../../http/fastify.ts';
 import {
@@ -144,11 +145,7 @@ type ErrorBody = { readonly error_code?: number; readonly message?: unknown };
 
 /** The body is not JSON if it comes from a proxy in front of the leader. */
 function errorOf(payload: unknown): ErrorBody {
-  try {
-    return JSON.parse(String(payload)) ?? {};
-  } catch {
-    return {};
-  }
+  return tryParseJson(String(payload)) ?? {};
 }
 
 /** Shortens the message for an incompatible schema, which quotes the whole old schema, to its reasons. */

@@ -1,3 +1,5 @@
+import { getOrMake } from '../../base/collections/maps.ts';
+
 /**
  * Memoizes the differences between pairs of types of two schemas. Types can be recursive, and can be reachable by so
  * many paths that comparing along every path would not finish.
@@ -12,11 +14,7 @@ export class ComparisonCache<Type, Difference> {
    * comparison of recursive types terminates.
    */
   memoize(reader: Type, writer: Type, compare: () => readonly Difference[]): readonly Difference[] {
-    let byWriter = this.found.get(reader);
-    if (byWriter === undefined) {
-      byWriter = new Map();
-      this.found.set(reader, byWriter);
-    }
+    const byWriter = getOrMake(this.found, reader, () => new Map());
     const known = byWriter.get(writer);
     if (known !== undefined) return known;
     this.count++;

@@ -4,6 +4,7 @@
  */
 import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { orElse } from '../../base/or-else.ts';
 import { hasUrlWithPassword, holdsSecret } from '../../base/text/patterns/secrets.ts';
 import { isPrivate, keepTemporaryFile } from '../../platform/files/temporary-files.ts';
 import { readBrokerEntries, removeBrokerEntry } from '../project/broker-entries.ts';
@@ -77,12 +78,8 @@ export function findCrashed(livePids: readonly number[], port: number | undefine
 
 /** Returns the start of a process, or nothing if it is not stored. */
 export function readLastStart(pid: number): LastStart[] {
-  try {
-    return [JSON.parse(readFileSync(pathOf(pid), 'utf8'))];
-  } catch {
-    // The broker is just writing or removing its file.
-    return [];
-  }
+  // The read fails while the broker is writing or removing its file.
+  return orElse(() => [JSON.parse(readFileSync(pathOf(pid), 'utf8'))], []);
 }
 
 function passwordsOf(settings: readonly string[], options: Invocation['options']): string[] {

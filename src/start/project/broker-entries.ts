@@ -6,6 +6,7 @@
 
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { orElse } from '../../base/or-else.ts';
 import { isPrivate, keepTemporaryFile } from '../../platform/files/temporary-files.ts';
 import { type Announcement, bootstrapServersOf } from '../addresses.ts';
 import { privateDirectory, privatePath } from './private-directory.ts';
@@ -95,9 +96,5 @@ function readEntries(): BrokerEntry[] {
 
 /** A process that cannot be signalled belongs to another user, so it has only inherited the broker's id. */
 function isRunning({ pid }: BrokerEntry): boolean {
-  try {
-    return process.kill(pid, 0);
-  } catch {
-    return false;
-  }
+  return orElse(() => process.kill(pid, 0), false);
 }

@@ -5,6 +5,7 @@
  * restored. For data that it could not prepare, such as state on disk, the codec throws a `CodecNotReadyError`.
  */
 
+import { getOrMake } from '../../base/collections/maps.ts';
 import { messageOf } from '../../base/error-message.ts';
 import { parseWithBigInts, stringifyExactly } from '../../base/json/exact-json.ts';
 import type { NaturalView } from '../../schema/core/data/view.ts';
@@ -38,9 +39,7 @@ export function openSerde({
   if (!url.startsWith('mock://')) {
     return new Serde(new RegistryClient({ url, ca, loginHint: 'put user:password@ into the url' }));
   }
-  const serde = mockByUrl.get(url) ?? new Serde(new MemoryRegistry());
-  mockByUrl.set(url, serde);
-  return serde;
+  return getOrMake(mockByUrl, url, () => new Serde(new MemoryRegistry()));
 }
 
 export async function openRegistryCodec(

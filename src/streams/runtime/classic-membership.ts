@@ -4,6 +4,7 @@
  */
 
 import { md5 } from '../../base/hash.ts';
+import { tryParseJson } from '../../base/json/try-parse.ts';
 import type { Client } from '../../client/client.ts';
 import type { GroupAssignment, MemberSubscription } from '../../client/group/assignor.ts';
 import { GroupMember } from '../../client/group/group-member.ts';
@@ -118,7 +119,7 @@ export class ClassicMembership implements Membership {
         { cause },
       );
     }
-    const assignment = parse<Assignment>(this.userData);
+    const assignment = tryParseJson(String(this.userData)) as Assignment | null;
     const isCompatible = assignment?.fingerprint === this.fingerprint;
     this.owners = isCompatible ? assignment.owners : [];
     this.idleReason = isCompatible
@@ -134,7 +135,7 @@ export class ClassicMembership implements Membership {
   private assign(members: readonly MemberSubscription[]): GroupAssignment {
     const { fingerprint, layout } = this;
     const compatible = members.flatMap(({ memberId: id, owned, userData }) => {
-      const report = parse<SubscriptionInfo>(userData);
+      const report = tryParseJson(String(userData)) as SubscriptionInfo | null;
       if (report?.fingerprint !== fingerprint) return [];
       const names = new Set(owned.map(topicPartitionKey));
       const tasks = layout.tasks.filter((task) =>
@@ -175,13 +176,5 @@ export class ClassicMembership implements Membership {
         return [memberId, { partitions, userData: Buffer.from(JSON.stringify(assignment)) }];
       }),
     );
-  }
-}
-
-function parse<Data>(userData: Buffer | null): Data | null {
-  try {
-    return JSON.parse(String(userData)) as Data | null;
-  } catch {
-    return null;
   }
 }

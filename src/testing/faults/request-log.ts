@@ -1,4 +1,5 @@
 /** The log of client requests, in a bounded ring buffer. Requests are decoded lazily, when they are listed. */
+import { getOrMake } from '../../base/collections/maps.ts';
 import { RingQueue } from '../../base/collections/ring-queue.ts';
 import type { Requester } from '../../broker/connections/request-context.ts';
 import type { QueuedResponse } from '../../broker/node/response-queue.ts';
@@ -157,11 +158,9 @@ export class RequestLog {
   recordResponse(kept: LoggedRequest, { kind, response }: QueuedResponse): void {
     if (kind !== 'response') return;
     const key = `${kept.api.key}/${kept.version}`;
-    let places = this.errorPlaces.get(key);
-    if (places === undefined) {
-      places = errorLocations(shapesOf(kept.api.key).response, kept.version);
-      this.errorPlaces.set(key, places);
-    }
+    const places = getOrMake(this.errorPlaces, key, () =>
+      errorLocations(shapesOf(kept.api.key).response, kept.version),
+    );
     kept.errorCodes = errorsAt(places, response as Fields);
   }
 
@@ -223,8 +222,7 @@ function topicsOf(named: readonly ResourceIds[], topicNames: TopicNames): SentRe
   for (const { topic, topicId, partition } of named) {
     const name = topic || (topicId && (topicNames(String(topicId)) ?? topicId));
     if (!name) continue;
-    const partitions = partitionsByTopic.get(String(name)) ?? new Set();
-    partitionsByTopic.set(String(name), partitions);
+    const partitions = getOrMake(partitionsByTopic, String(name), () => new Set());
     if (typeof partition === 'number') partitions.add(partition);
   }
   return [...partitionsByTopic].map(([topic, partitions]) => ({

@@ -1,4 +1,5 @@
 /** Makes brokers do the work that has become due after their wall clock has jumped. */
+import { sumOf } from '../../base/collections/sums.ts';
 import type { Broker } from '../../broker/broker.ts';
 import { sleep } from '../../platform/timers.ts';
 import type { Deadline } from '../deadline.ts';
@@ -91,7 +92,7 @@ class Turns {
   }
 
   async next(): Promise<void> {
-    const tickCount = this.brokers.reduce((sum, broker) => sum + broker.tickCount, 0);
+    const tickCount = sumOf(this.brokers, (broker) => broker.tickCount);
     this.quietCount = tickCount === this.tickCount ? this.quietCount + 1 : 0;
     this.tickCount = tickCount;
     await this.brokers[0]!.nextTurn();
@@ -114,10 +115,7 @@ export async function untilIdle(
   const turns = new Turns(brokers);
   let lagBefore = -1;
   for (let turnsLeft = 1; turnsLeft > 0 && !turns.isQuiet; turnsLeft--) {
-    const lag = uncommitted.reduce(
-      (sum, { log, endOffset }) => sum + Math.max(0, endOffset - log.highWatermark),
-      0,
-    );
+    const lag = sumOf(uncommitted, (it) => Math.max(0, it.endOffset - it.log.highWatermark));
     if (lag !== lagBefore) turnsLeft = lag === 0 ? SETTLE_TURNS : STUCK_TURNS;
     lagBefore = lag;
     onProgress();

@@ -1,6 +1,7 @@
 /** Records of the config topic that only Java workers, compaction or damage produce. */
 import { expect, it } from 'vitest';
-import { decodeConfigRecord, haveSameEntries } from '../../../src/connect/core/config-records.ts';
+import { hasSameEntries } from '../../../src/base/collections/equality.ts';
+import { decodeConfigRecord } from '../../../src/connect/core/config-records.ts';
 import { ConfigState } from '../../../src/connect/core/config-state.ts';
 
 it.each<[string, string | null, unknown]>([
@@ -35,5 +36,5 @@ it('a commit whose task records are incomplete starts none of the tasks', () => 
 });
 
 it('a config with an added setting has changed', () => {
-  expect(haveSameEntries(new Map(), new Map([['a', '']]))).toBe(false);
+  expect(hasSameEntries(new Map(), new Map([['a', '']]))).toBe(false);
 });

@@ -3,7 +3,7 @@
  * correct coordinator wrote the log.
  */
 import { assert } from '../../../src/base/assert.ts';
-import { hasSameEntries } from '../../../src/base/collections/maps.ts';
+import { hasSameEntries } from '../../../src/base/collections/equality.ts';
 import type { ConsumerGroupView } from '../../../src/broker/core/group/consumer/consumer-hard.ts';
 import type { GroupHardView } from '../../../src/broker/core/group/group-hard.ts';
 import { hasGroup } from '../../../src/broker/core/group/group-kinds.ts';

@@ -2,6 +2,7 @@
  * Sets of Unicode code points. Character classes are passed to JavaScript and RE2 as explicit ranges, so that neither
  * engine's own definition of a class applies.
  */
+import { orElse } from '../../or-else.ts';
 
 /** A set of code points, as inclusive ranges in ascending order. No two ranges overlap or are adjacent. */
 export type CodePoints = readonly (readonly [first: number, last: number])[];
@@ -54,12 +55,8 @@ const setByClass = new Map<string, CodePoints>();
 export function unicodeSet(classBody: string): CodePoints | undefined {
   const cached = setByClass.get(classBody);
   if (cached !== undefined) return cached;
-  let runs: RegExp;
-  try {
-    runs = new RegExp(`[${classBody}]{1,4096}`, 'gu');
-  } catch {
-    return undefined;
-  }
+  const runs = orElse(() => new RegExp(`[${classBody}]{1,4096}`, 'gu'), null);
+  if (runs === null) return undefined;
   const ranges = scalarValues().flatMap((text) =>
     [...text.matchAll(runs)].map(
       ([run]) => [codeOf(run), codeOf([...run.slice(-2)].at(-1)!)] as const,

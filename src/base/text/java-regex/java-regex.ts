@@ -111,3 +111,9 @@ export class JavaRegex {
     return [escaped ?? token];
   }
 }
+
+/** Returns a test of whether one of the patterns matches the whole of a name. */
+export function matchesAnyPattern(patterns: readonly string[]): (name: string) => boolean {
+  const compiled = patterns.map((pattern) => new JavaRegex(pattern).whole);
+  return (name) => compiled.some((pattern) => pattern.test(name));
+}

@@ -6,6 +6,7 @@
  * A request that gets no response is not retried here: the client retries.
  */
 
+import { getOrMake } from '../../../base/collections/maps.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type {
   AddPartitionsToTxnRequest,
@@ -70,11 +71,10 @@ export class VerificationSender {
       this.ports.onVerified(verification, addPartitionsReply(verification.topics, errorCode));
       return;
     }
-    let destination = this.destinations.get(coordinatorId);
-    if (destination === undefined) {
-      destination = { queued: [], inFlight: null };
-      this.destinations.set(coordinatorId, destination);
-    }
+    const destination = getOrMake(this.destinations, coordinatorId, () => ({
+      queued: [],
+      inFlight: null,
+    }));
     destination.queued.push(verification);
     this.flush(coordinatorId, destination);
   }

@@ -2,6 +2,7 @@
  * Validates unsigned OAUTHBEARER tokens. They are for tests only, because a client can claim any principal. Source:
  * OAuthBearerUnsecuredValidatorCallbackHandler, OAuthBearerUnsecuredJws.
  */
+import { tryParseJson } from '../../../base/json/try-parse.ts';
 import { invalidToken, type TokenValidationResult } from '../../../protocol/sasl/sasl-work.ts';
 
 /** The `unsecuredValidator…` options of an OAuthBearerLoginModule. */
@@ -74,10 +75,8 @@ function claimsOf(token: string): Claims {
 }
 
 function parseObject(part: string): Claims {
-  try {
-    const value: unknown = JSON.parse(Buffer.from(part, 'base64url').toString('utf8'));
-    if (typeof value === 'object' && value !== null) return value as Claims;
-  } catch {}
+  const value = tryParseJson(Buffer.from(part, 'base64url').toString('utf8'));
+  if (typeof value === 'object' && value !== null) return value as Claims;
   throw new InvalidToken('the token header or payload is not a JSON object');
 }
 

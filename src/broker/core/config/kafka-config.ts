@@ -8,7 +8,7 @@
  */
 
 import { assert } from '../../../base/assert.ts';
-import { hasSameEntries } from '../../../base/collections/maps.ts';
+import { hasSameEntries } from '../../../base/collections/equality.ts';
 import {
   type ConfigDefinition,
   type ConfigSet,

@@ -2,6 +2,7 @@
  * Computes the delta between two images without the records in between. A replica that fell too far behind receives a
  * snapshot instead of the log, and must react to it as if it had replayed the records.
  */
+import { hasSameEntries } from '../../../base/collections/equality.ts';
 import type { MetadataDelta } from './delta.ts';
 import {
   newMetadataDelta,
@@ -75,10 +76,7 @@ function noteConfigs(
 ): void {
   for (const [key, { resourceType, resourceName, values }] of one) {
     const otherValues = other.get(key)?.values;
-    const isSame =
-      otherValues !== undefined &&
-      otherValues.size === values.size &&
-      [...values].every(([name, value]) => otherValues.get(name) === value);
+    const isSame = otherValues !== undefined && hasSameEntries(values, otherValues);
     if (!isSame) noteChangedConfigs(delta, resourceType, resourceName);
   }
 }

@@ -8,11 +8,13 @@
  */
 import type { ClientQuotaView } from '../metadata/image.ts';
 
-export type ClientQuotaKind =
-  | 'producer_byte_rate'
-  | 'consumer_byte_rate'
-  | 'request_percentage'
-  | 'controller_mutation_rate';
+export const CLIENT_QUOTA_KINDS = [
+  'producer_byte_rate',
+  'consumer_byte_rate',
+  'request_percentage',
+  'controller_mutation_rate',
+] as const;
+export type ClientQuotaKind = (typeof CLIENT_QUOTA_KINDS)[number];
 
 export type ClientQuotaLimits = {
   /**

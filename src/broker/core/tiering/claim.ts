@@ -1,6 +1,7 @@
 /** The claim: the object in the remote tier that says which of a cluster's copies may change the tier. */
 
 import { isObject } from '../../../base/json/is-object.ts';
+import { orElse } from '../../../base/or-else.ts';
 import { storedText } from '../../../base/text/decode-text.ts';
 import type { Uuid } from '../../../base/uuid.ts';
 import type { KeyScheme } from './object-layout.ts';
@@ -33,12 +34,8 @@ export function formatClaim(claim: Claim): Buffer {
 
 export function parseClaim(bytes: Buffer): StoredClaim {
   if (bytes.length === 0) return 'missing';
-  try {
-    const value: unknown = JSON.parse(storedText(bytes));
-    return isClaim(value) ? value : 'damaged';
-  } catch {
-    return 'damaged';
-  }
+  const value: unknown = orElse(() => JSON.parse(storedText(bytes)), null);
+  return isClaim(value) ? value : 'damaged';
 }
 
 function isClaim(value: unknown): value is Claim {

@@ -1,4 +1,5 @@
 /** Combines what several brokers know about the same client. */
+import { groupBy } from '../../../base/collections/maps.ts';
 import { fetchedPartitionKey } from './fetch-activity.ts';
 import type { NodeFacts } from './node-facts.ts';
 import type { ClientFacts, FetchFacts } from './why-view.ts';
@@ -24,11 +25,10 @@ export function disconnectedClient(clientId: string, host: string, principal: st
 
 /** Returns one entry for each client id, host and principal. */
 export function mergeClients(nodes: readonly NodeFacts[]): ClientFacts[] {
-  const reportsByClient = new Map<string, ClientFacts[]>();
-  for (const client of nodes.flatMap((it) => it.clients)) {
-    const key = JSON.stringify([client.clientId, client.host, client.principal]);
-    reportsByClient.set(key, [...(reportsByClient.get(key) ?? []), client]);
-  }
+  const clients = nodes.flatMap((it) => it.clients);
+  const reportsByClient = groupBy(clients, (it) =>
+    JSON.stringify([it.clientId, it.host, it.principal]),
+  );
   return [...reportsByClient.values()].map((it) => (it.length === 1 ? it[0]! : merge(it)));
 }
 

@@ -9,6 +9,7 @@ import type { RequestContext } from '../../connections/request-context.ts';
 import type { AcknowledgeOutcome } from '../../coordinators/share-partitions/share-fetch-plan.ts';
 import type { FollowUpOf } from '../../node/internal-tickets.ts';
 import { acknowledgeAll, collectAcknowledgeResults, findRequestError } from './acknowledgements.ts';
+import { emptyShareResponse } from './share-fetch-response.ts';
 import { endpointsFor, leaderOf } from './share-leader-hints.ts';
 import type { ShareRecordFollowUp, ShareRecordPorts } from './share-record-ports.ts';
 
@@ -19,7 +20,7 @@ export function handleShareAcknowledge(
 ): void {
   const errorCode = findRequestError(broker, context, request) || findSessionError(broker, request);
   if (errorCode !== ErrorCode.NONE) {
-    broker.reply(context.ticket, emptyResponse(errorCode));
+    broker.reply(context.ticket, emptyShareResponse(errorCode));
     return;
   }
   acknowledgeAll(broker, context, request, (partitions) => {
@@ -34,7 +35,7 @@ export function respondToShareAcknowledge(
 ): void {
   const { sharePartitions } = broker;
   const groupId = request.groupId!;
-  const response = emptyResponse(ErrorCode.NONE);
+  const response: ShareAcknowledgeResponse = emptyShareResponse(ErrorCode.NONE);
   response.acquisitionLockTimeoutMs = sharePartitions.settingsOf(groupId).lockMs;
   for (const { topicId, partitionIndex, outcome } of collectAcknowledgeResults(
     partitions,
@@ -63,15 +64,4 @@ function findSessionError(
   if (shareSessionEpoch === INITIAL_EPOCH) return ErrorCode.INVALID_SHARE_SESSION_EPOCH;
   const session = sharePartitions.sessions.advanceEpoch(groupId!, memberId!, shareSessionEpoch);
   return typeof session === 'number' ? session : ErrorCode.NONE;
-}
-
-function emptyResponse(errorCode: ErrorCode): ShareAcknowledgeResponse {
-  return {
-    throttleTimeMs: 0,
-    errorCode,
-    errorMessage: null,
-    acquisitionLockTimeoutMs: 0,
-    responses: [],
-    nodeEndpoints: [],
-  };
 }

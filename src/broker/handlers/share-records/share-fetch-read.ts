@@ -27,7 +27,11 @@ import type { Log } from '../../log/log.ts';
 import type { AbortedTransaction } from '../../log/segments/transaction-index.ts';
 import type { Partition } from '../../replication/partition.ts';
 import type { RemoteRead, RemoteReadRequest } from '../../tiering/remote-tier.ts';
-import { emptyShareFetch, refusedPartition, respondToShareFetch } from './share-fetch-response.ts';
+import {
+  emptyShareResponse,
+  refusedPartition,
+  respondToShareFetch,
+} from './share-fetch-response.ts';
 import type { ShareRecordPorts } from './share-record-ports.ts';
 
 /** The read limit per partition. A member acquires a few hundred records at a time, so reading more would be wasted. */
@@ -91,7 +95,7 @@ export function serveShareFetch(broker: ShareRecordPorts, fetch: ShareFetchPlan)
   const { request, context, deadlineMs, refusal } = fetch;
   const isOver = broker.nowMs >= deadlineMs || broker.isStopping;
   if (refusal !== null) {
-    if (isOver) broker.reply(context.ticket, emptyShareFetch(refusal));
+    if (isOver) broker.reply(context.ticket, emptyShareResponse(refusal));
     else broker.sharePartitions.waiting.park(fetch);
     return;
   }

@@ -29,7 +29,7 @@ export function respondToShareFetch(
   { context, request, groupId, refused, acknowledged }: ShareFetchPlan,
   found: readonly ReadSharePartition[],
 ): void {
-  const response = emptyShareFetch(ErrorCode.NONE);
+  const response = emptyShareResponse(ErrorCode.NONE);
   response.acquisitionLockTimeoutMs = broker.sharePartitions.settingsOf(groupId).lockMs;
   const byTopic = new Map<Uuid, Map<number, ShareFetchResponsePartitionData>>();
   const add = (topicId: Uuid, data: ShareFetchResponsePartitionData): void => {
@@ -106,7 +106,8 @@ export function refusedPartition(
   };
 }
 
-export function emptyShareFetch(errorCode: ErrorCode): ShareFetchResponse {
+/** Returns a response without partitions, which has the same fields for ShareFetch and ShareAcknowledge. */
+export function emptyShareResponse(errorCode: ErrorCode): ShareFetchResponse {
   return {
     throttleTimeMs: 0,
     errorCode,

@@ -28,7 +28,7 @@ import {
   findReadable,
   findRequestError,
 } from './acknowledgements.ts';
-import { emptyShareFetch, refusedPartition } from './share-fetch-response.ts';
+import { emptyShareResponse, refusedPartition } from './share-fetch-response.ts';
 import type {
   PartitionAcknowledgement,
   ShareRecordFollowUp,
@@ -56,7 +56,7 @@ export function handleShareFetch(
     return;
   }
   if (typeof session === 'number') {
-    broker.reply(context.ticket, emptyShareFetch(session));
+    broker.reply(context.ticket, emptyShareResponse(session));
     return;
   }
   const followUpOf = (partitions: readonly PartitionAcknowledgement[]): FetchFollowUp => {
@@ -77,7 +77,7 @@ export function fetchForMember(
   // Acquire no records if the client has disconnected, because they would never be delivered.
   if (broker.connections.findSlot(context.ticket) === undefined) return;
   if (session === undefined) {
-    broker.reply(context.ticket, emptyShareFetch(ErrorCode.SHARE_SESSION_NOT_FOUND));
+    broker.reply(context.ticket, emptyShareResponse(ErrorCode.SHARE_SESSION_NOT_FOUND));
     return;
   }
   const acknowledged = collectAcknowledgeResults(pending, answers);

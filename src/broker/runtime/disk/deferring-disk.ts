@@ -9,6 +9,7 @@
  *
  * While nothing is pending, every call goes straight to the underlying disk.
  */
+import { getOrMake } from '../../../base/collections/maps.ts';
 import type { BrokerLogger } from '../../../base/logger.ts';
 import { isSharingViolation } from '../../../platform/files/sharing-violation.ts';
 import { sleep } from '../../../platform/timers.ts';
@@ -490,12 +491,11 @@ export class DeferringDisk implements Disk {
   }
 
   private retryOf(change: PendingChange, nowMs: number): Retry {
-    let retry = this.retries.get(change);
-    if (retry === undefined) {
-      retry = { sinceMs: nowMs, dueMs: nowMs, hasWarned: false };
-      this.retries.set(change, retry);
-    }
-    return retry;
+    return getOrMake(this.retries, change, () => ({
+      sinceMs: nowMs,
+      dueMs: nowMs,
+      hasWarned: false,
+    }));
   }
 
   /**

@@ -10,6 +10,7 @@
  * missing source proves that the change was applied.
  */
 
+import { tryParseJson } from '../../../base/json/try-parse.ts';
 import { storedText } from '../../../base/text/decode-text.ts';
 import type { Disk } from '../../log/disk.ts';
 import { isPartitionFile } from '../../log/file-names.ts';
@@ -236,12 +237,8 @@ export function targetOf({ path, name }: PendingChange & { kind: 'rename' }): st
 }
 
 function parseLine(line: string): JournalEntry[] | null {
-  try {
-    const entries: unknown = JSON.parse(line);
-    return Array.isArray(entries) && entries.every(isEntry) ? entries : null;
-  } catch {
-    return null;
-  }
+  const entries = tryParseJson(line);
+  return Array.isArray(entries) && entries.every(isEntry) ? entries : null;
 }
 
 /** Whether a parsed value is a valid journal entry. Paths that would lead out of the log directory are invalid. */

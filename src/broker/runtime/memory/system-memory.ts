@@ -5,6 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { totalmem } from 'node:os';
 import { posix } from 'node:path';
+import { orElse } from '../../../base/or-else.ts';
 
 /** The names of a cgroup's files, and of the lines in `memory.stat` that the kernel can reclaim. */
 const CGROUP_VERSIONS = [
@@ -76,9 +77,5 @@ function numberAfter(name: string, text: string): number | null {
 }
 
 function readText(path: string): string {
-  try {
-    return readFileSync(path, 'latin1');
-  } catch {
-    return '';
-  }
+  return orElse(() => readFileSync(path, 'latin1'), '');
 }

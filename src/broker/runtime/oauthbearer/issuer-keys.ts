@@ -6,6 +6,7 @@
 import type { KeyObject } from 'node:crypto';
 import type { JWSHeaderParameters } from 'jose';
 import { backoffMs } from '../../../base/backoff.ts';
+import { messageOf } from '../../../base/error-message.ts';
 import type { BrokerLogger } from '../../../base/logger.ts';
 import { clearInterval, nowMs, setInterval, setTimeout } from '../../../platform/real-time.ts';
 import type { SignedTokenRules } from '../../core/authentication/bearer-config.ts';
@@ -76,8 +77,7 @@ export class IssuerKeys {
           });
           continue;
         }
-        const why = error instanceof Error ? error.message : String(error);
-        this.logger.warn(`${jwksUrlKey}: cannot load the JWKS: ${why}`);
+        this.logger.warn(`${jwksUrlKey}: cannot load the JWKS: ${messageOf(error)}`);
         if (this.keys === null) throw new Error('cannot load the JWKS of the issuer');
         return;
       }

@@ -6,6 +6,7 @@ import type { Connection } from '../../connections/connection.ts';
 import { isReconnecting, type Recurrence } from '../../connections/recurrence.ts';
 import { ANONYMOUS_PRINCIPAL } from '../../connections/request-context.ts';
 import {
+  CLIENT_QUOTA_KINDS,
   type ClientQuotaKind,
   type ClientQuotaLimits,
   clientQuotaLimits,
@@ -18,13 +19,6 @@ import type { ClientFacts, FetchFacts, ProduceFacts } from '../../core/why/why-v
 import { requestedItems } from '../../replication/fetch-plan.ts';
 import { CLIENT_ERROR_RETENTION_MS } from '../recent-client-errors.ts';
 import type { RequestPorts } from '../request-ports.ts';
-
-const QUOTA_KINDS: readonly ClientQuotaKind[] = [
-  'producer_byte_rate',
-  'consumer_byte_rate',
-  'request_percentage',
-  'controller_mutation_rate',
-];
 
 type MutableClient = {
   -readonly [Field in keyof ClientFacts]: ClientFacts[Field] extends readonly (infer Item)[]
@@ -167,7 +161,7 @@ type Limits = readonly (readonly [kind: ClientQuotaKind, limits: ClientQuotaLimi
 
 function limitsOf({ image }: RequestPorts): Limits {
   const quotas = [...image.clientQuotas.values()];
-  return QUOTA_KINDS.map((kind) => [kind, clientQuotaLimits(quotas, kind)]);
+  return CLIENT_QUOTA_KINDS.map((kind) => [kind, clientQuotaLimits(quotas, kind)]);
 }
 
 function quotasOf({ principal, clientId }: MutableClient, allLimits: Limits): string[] {

@@ -2,6 +2,7 @@
 
 import { javaNumberText } from '../../../base/text/java-number.ts';
 import { UserError } from '../../../base/user-error.ts';
+import { CLIENT_QUOTA_KINDS } from '../../../broker/core/quota/client-quota-limits.ts';
 import type { Admin } from '../../../client/admin/admin.ts';
 import type { QuotaEntityType } from '../../../client/admin/quotas.ts';
 import { printLine } from '../../output.ts';
@@ -17,16 +18,11 @@ const ENTITY_LABELS: { readonly [type in QuotaEntityType]: string } = {
   'client-id': 'client-id',
   ip: 'ip',
 };
-const QUOTAS = [
-  'producer_byte_rate',
-  'consumer_byte_rate',
-  'request_percentage',
-  'controller_mutation_rate',
-];
 const IP_QUOTAS = ['connection_creation_rate'];
 
 export function isQuota(type: EntityType, key: string): boolean {
-  return (type === 'ips' ? IP_QUOTAS : QUOTAS).includes(key);
+  const keys: readonly string[] = type === 'ips' ? IP_QUOTAS : CLIENT_QUOTA_KINDS;
+  return keys.includes(key);
 }
 
 export async function describeQuotas(admin: Admin, entities: readonly Entity[]): Promise<void> {

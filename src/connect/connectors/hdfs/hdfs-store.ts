@@ -10,6 +10,7 @@
  */
 import { randomUUID } from 'node:crypto';
 import { posix } from 'node:path';
+import { tryParseJson } from '../../../base/json/try-parse.ts';
 import { ConnectError, RetriableError } from '../../data/errors.ts';
 import type { Rotation } from '../storage/partition-writer.ts';
 import type { PendingFile } from '../storage/pending-file.ts';
@@ -172,12 +173,8 @@ export class HdfsStore implements PartitionStore {
 }
 
 function parseManifest(bytes: Buffer, directory: string): Manifest {
-  try {
-    const manifest = JSON.parse(bytes.toString()) as Manifest;
-    if (Number.isSafeInteger(manifest.nextOffset) && Array.isArray(manifest.moves)) return manifest;
-  } catch {
-    // Invalid JSON gets the same error as JSON of another shape, below.
-  }
+  const manifest = tryParseJson(bytes.toString()) as Manifest | null;
+  if (Number.isSafeInteger(manifest?.nextOffset) && Array.isArray(manifest?.moves)) return manifest;
   throw new ConnectError(
     `${directory}/${MANIFEST} is corrupt: delete it to resume after the last committed file`,
   );

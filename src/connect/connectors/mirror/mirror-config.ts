@@ -1,6 +1,6 @@
 /** The settings of MirrorMaker's connectors. The three share one definition, because people give them one config. */
 import { javaHashCode } from '../../../base/text/java-hash.ts';
-import { JavaRegex } from '../../../base/text/java-regex/java-regex.ts';
+import { matchesAnyPattern } from '../../../base/text/java-regex/java-regex.ts';
 import {
   atLeast,
   type ConfigDefinition,
@@ -207,11 +207,6 @@ export const MIRROR_CONFIG: ConfigDefinition<MirrorConfig> = defineConfig(
 export function intervalMsOf(config: MirrorConfig, name: Job): number {
   const seconds = config[`${name}.interval.seconds`];
   return config[`${name}.enabled`] && seconds >= 0 ? seconds * 1000 : Infinity;
-}
-
-export function matchesAnyPattern(list: readonly string[]): (name: string) => boolean {
-  const compiled = list.map((pattern) => new JavaRegex(pattern).whole);
-  return (name) => compiled.some((pattern) => pattern.test(name));
 }
 
 export function filterOf(

@@ -1,4 +1,5 @@
 /** Gives the target the source's topics: their partitions, their configs and their ACLs. */
+import { matchesAnyPattern } from '../../../base/text/java-regex/java-regex.ts';
 import { type AclBinding, bindingsOf } from '../../../client/admin/acls.ts';
 import { Admin } from '../../../client/admin/admin.ts';
 import { type ConfigChange, topicResource } from '../../../client/admin/configs.ts';
@@ -17,7 +18,7 @@ import {
 } from '../../../protocol/acl.ts';
 import { ConfigSource } from '../../../protocol/config/config-source.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
-import { type MirrorConfig, matchesAnyPattern } from './mirror-config.ts';
+import type { MirrorConfig } from './mirror-config.ts';
 import type { ReplicationPolicy } from './replication-policy.ts';
 
 /** Java's default `replication.factor`. */

@@ -4,8 +4,8 @@ import { UserError } from '../../../base/user-error.ts';
 import { Client, type ClientOptions } from '../../../client/client.ts';
 import { KafkaError } from '../../../client/kafka-error.ts';
 import { Producer } from '../../../client/producer/producer.ts';
+import { FENCED_ERRORS } from '../../../client/producer/transactions.ts';
 import { logRecord, TopicLog } from '../../../client/topic-log.ts';
-import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { LogEntry } from '../../core/log-entry.ts';
 import {
   type DistributedMode,
@@ -111,11 +111,6 @@ export class TopicStore implements Store {
 
 /** Shorter than the timeout of `readToEnd`, which waits for the open transaction of a leader that has died. */
 const TRANSACTION_TIMEOUT_MS = 15_000;
-const FENCED_ERRORS: readonly (number | null)[] = [
-  ErrorCode.PRODUCER_FENCED,
-  ErrorCode.INVALID_PRODUCER_EPOCH,
-  ErrorCode.INVALID_PRODUCER_ID_MAPPING,
-];
 
 /**
  * The config topic. If exactly-once sources are enabled or being prepared, the leader writes in transactions, so that a

@@ -4,6 +4,7 @@
  */
 
 import { fileURLToPath } from 'node:url';
+import { orElse } from '../../../base/or-else.ts';
 import { UserError } from '../../../base/user-error.ts';
 import { variableResolver } from '../../../platform/config/config-providers.ts';
 import { isWithin, realPathOf } from '../../../platform/files/path-containment.ts';
@@ -145,11 +146,7 @@ function jaasFilesOf(jaasConfig: string): string[] {
 }
 
 function pathOfFileUrl(text: string): string {
-  try {
-    return fileURLToPath(text);
-  } catch {
-    return '';
-  }
+  return orElse(() => fileURLToPath(text), '');
 }
 
 /** A config that the plug-in cannot parse names no file, because the plug-in does not run with it. */

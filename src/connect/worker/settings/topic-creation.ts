@@ -1,5 +1,5 @@
 /** The `topic.creation.*` rules of a source connector (KIP-158). */
-import { JavaRegex } from '../../../base/text/java-regex/java-regex.ts';
+import { matchesAnyPattern } from '../../../base/text/java-regex/java-regex.ts';
 import { defineConfig, setting } from '../../data/config.ts';
 import { type Properties, propertiesWithPrefix, type StorageTopic } from './worker-settings.ts';
 
@@ -38,8 +38,8 @@ type Group = {
 
 function parseGroup(properties: Properties): Group {
   const group = groupDefinition.parse(Object.fromEntries(properties));
-  const isIncluded = anyPattern(group.include);
-  const isExcluded = anyPattern(group.exclude);
+  const isIncluded = matchesAnyPattern(group.include);
+  const isExcluded = matchesAnyPattern(group.exclude);
   const configs = new Map(
     [...properties].filter(([name]) => !Object.hasOwn(groupDefinition.settings, name)),
   );
@@ -51,9 +51,4 @@ function parseGroup(properties: Properties): Group {
       configs,
     },
   };
-}
-
-function anyPattern(patterns: readonly string[]): (name: string) => boolean {
-  const compiled = patterns.map((pattern) => new JavaRegex(pattern).whole);
-  return (name) => compiled.some((pattern) => pattern.test(name));
 }

@@ -1,4 +1,5 @@
 /** The converters and transforms of a task. */
+import { toBuffer } from '../../../base/to-buffer.ts';
 import type { FetchedRecord } from '../../../client/consumer/fetched-batch.ts';
 import type { ProducerRecord } from '../../../client/producer/producer-types.ts';
 import { TimestampType } from '../../../protocol/records/record-batch.ts';
@@ -221,6 +222,5 @@ export function sinkRecord(
 }
 
 function asBuffer(bytes: Uint8Array | null): Buffer | null {
-  if (bytes === null || Buffer.isBuffer(bytes)) return bytes;
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  return bytes === null ? null : toBuffer(bytes);
 }

@@ -1,5 +1,5 @@
 /** The node of a broker's container. Its data lives until the container is removed, so that one audit spans its restarts. */
-import { hasSameEntries } from '../../../base/collections/maps.ts';
+import { hasSameEntries } from '../../../base/collections/equality.ts';
 import { messageOf } from '../../../base/error-message.ts';
 import type { Login } from '../../../client/caller-authorization.ts';
 import { RefusalError } from '../../../interpreter/errors.ts';

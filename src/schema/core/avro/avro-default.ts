@@ -1,3 +1,4 @@
+import { getOrMake } from '../../../base/collections/maps.ts';
 import { isJsonObject, type Json, JsonNumber } from '../../../base/json/lossless-json.ts';
 import { type AvroDefinition, type AvroType, definitionOf } from './avro-type.ts';
 
@@ -18,11 +19,7 @@ class DefaultCheck {
 
   fits(type: AvroDefinition, value: Json): boolean {
     if (!isJsonObject(value) && !Array.isArray(value)) return this.fitsType(type, value);
-    let byType = this.known.get(value);
-    if (byType === undefined) {
-      byType = new Map();
-      this.known.set(value, byType);
-    }
+    const byType = getOrMake(this.known, value, () => new Map());
     const found = byType.get(type) ?? this.fitsType(type, value);
     byType.set(type, found);
     return found;

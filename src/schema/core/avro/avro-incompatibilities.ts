@@ -2,6 +2,7 @@
  * Checks whether a reader schema can read data of a writer schema, by Avro's schema resolution rules. It reports every
  * incompatibility with its location, like `SchemaCompatibility` of Avro's Java library.
  */
+import { getOrMake } from '../../../base/collections/maps.ts';
 import { excerpt } from '../../../base/text/excerpt.ts';
 import { ComparisonCache, IncomparableError } from '../comparison-cache.ts';
 import { type Incompatibility, reasonText } from '../incompatibility.ts';
@@ -150,11 +151,7 @@ class AvroComparison {
    * instead of being tried in turn, because a union can have thousands of record branches.
    */
   private branchesFor(writer: AvroDefinition, reader: AvroUnion): readonly AvroType[] {
-    let byName = this.branchesByName.get(reader);
-    if (byName === undefined) {
-      byName = groupByName(reader.branches);
-      this.branchesByName.set(reader, byName);
-    }
+    const byName = getOrMake(this.branchesByName, reader, () => groupByName(reader.branches));
     return byName.get('name' in writer ? writer.name.name : '') ?? [];
   }
 

@@ -3,6 +3,7 @@
  * serializers; syntax that only ECMAScript or RE2 has is accepted too. Patterns come from clients, so
  * they run on RE2 where it supports them, and otherwise on a matcher with a step limit.
  */
+import { orElse } from '../../../base/or-else.ts';
 import { BoundedMatcher, type StepBudget } from '../../../base/text/java-regex/bounded-matcher.ts';
 import { compileJavaLinear, JavaRegexError } from '../../../base/text/java-regex/java-regex.ts';
 import { translate } from '../../../base/text/java-regex/translate.ts';
@@ -89,14 +90,7 @@ class LinearPattern implements JsonPattern {
 }
 
 export function isEcmaScriptPattern(pattern: string): boolean {
-  return ['', 'u'].some((flags) => {
-    try {
-      new RegExp(pattern, flags);
-      return true;
-    } catch {
-      return false;
-    }
-  });
+  return ['', 'u'].some((flags) => orElse(() => new RegExp(pattern, flags), null) !== null);
 }
 
 /**

@@ -3,6 +3,7 @@
  * represent, such as relative type names and the form of option values. The canonical text preserves these details, as
  * in Confluent Schema Registry, because schemas are looked up by that text.
  */
+import { getOrMake } from '../../../base/collections/maps.ts';
 import { errorAt, type ProtoSourceError, type Token } from './lexer.ts';
 import type { DescriptorProto, FileDescriptorProto } from './protobuf-runtime.ts';
 
@@ -53,20 +54,15 @@ export class ProtoSource {
    * on first use, and the parser fills it in.
    */
   detailsOf(proto: object): SourceDetails {
-    let spelling = this.detailsByElement.get(proto);
-    if (spelling === undefined) {
-      spelling = {
-        offset: 0,
-        options: [],
-        typeNames: [],
-        body: null,
-        extendBlock: null,
-        reserved: [],
-        extensions: [],
-      };
-      this.detailsByElement.set(proto, spelling);
-    }
-    return spelling;
+    return getOrMake(this.detailsByElement, proto, () => ({
+      offset: 0,
+      options: [],
+      typeNames: [],
+      body: null,
+      extendBlock: null,
+      reserved: [],
+      extensions: [],
+    }));
   }
 
   errorAt({ offset }: { readonly offset: number }, reason: string): ProtoSourceError {

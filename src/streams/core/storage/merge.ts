@@ -1,4 +1,5 @@
 /** Chooses sorted runs to merge, and merges them in steps, so that no merge blocks the event loop for long. */
+import { sumOf } from '../../../base/collections/sums.ts';
 import type { ByteString } from '../byte-string.ts';
 import type { DamagedStateError } from '../errors.ts';
 import { Cursor, leadingCursor, movePast } from './cursor.ts';
@@ -30,9 +31,9 @@ export function chooseRuns(
   const [oldest, ...newer] = runs;
   if (oldest === undefined || newer.length === 0) return null;
   const isHalfObsolete = [sizeOf, countOf].some(
-    (measure) => sum(newer, measure) >= measure(oldest),
+    (measure) => sumOf(newer, measure) >= measure(oldest),
   );
-  if (busy.size === 0 && isHalfObsolete && sum(runs, sizeOf) > policy.reclaimAboveBytes)
+  if (busy.size === 0 && isHalfObsolete && sumOf(runs, sizeOf) > policy.reclaimAboveBytes)
     return [...runs];
   for (let end = runs.length; end >= policy.fanIn; end--) {
     let start = end;
@@ -50,11 +51,7 @@ export function chooseRuns(
 }
 
 const sizeOf = (run: Run): number => run.info.footerPosition;
-const countOf = (run: Run): number => sum(run.sections, (it) => it.count);
-
-function sum<Item>(items: readonly Item[], measure: (item: Item) => number): number {
-  return items.reduce((total, item) => total + measure(item), 0);
-}
+const countOf = (run: Run): number => sumOf(run.sections, (it) => it.count);
 
 export class Merge {
   /** The runs to merge, oldest first. */
@@ -113,7 +110,7 @@ export class Merge {
     for (const cursor of this.cursors) cursor.seek('');
     this.writer.beginTable(
       table,
-      sum(sections, (it) => it.count),
+      sumOf(sections, (it) => it.count),
     );
   }
 }

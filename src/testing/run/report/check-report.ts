@@ -200,12 +200,8 @@ function observerGaps(scene: Scene): string[] {
 /** Without `budgetMs`, the points that no run has tried are left out. */
 function pointGaps(points: readonly ListedPoint[], budgetMs: number | null): string[] {
   const untried = budgetMs === null ? null : `not tried within --budget ${durationText(budgetMs)}`;
-  const byCause = new Map<string, ListedPoint[]>();
-  for (const it of points) {
-    const key = `${it.title} ${it.reason}`;
-    if (!it.isCovered && (it.reason ?? untried) !== null)
-      byCause.set(key, [...(byCause.get(key) ?? []), it]);
-  }
+  const gaps = points.filter((it) => !it.isCovered && (it.reason ?? untried) !== null);
+  const byCause = groupBy(gaps, (it) => `${it.title} ${it.reason}`);
   return [...byCause.values()].map((same) => {
     const { title, kind, reason } = same[0]!;
     return `${title} (${kind}), for ${formatList([...new Set(same.map(({ place }) => place))])}: ${reason ?? untried}`;

@@ -6,6 +6,7 @@
  * after a failure, so that a healthy producer costs no more than a copy of its batches.
  */
 import { assert } from '../../../base/assert.ts';
+import { sum } from '../../../base/collections/sums.ts';
 import { formatPartition } from '../../../broker/core/why/formatting.ts';
 import { ErrorCode, errorName, isRetriable } from '../../../protocol/error-codes.ts';
 import { hasProducerId } from '../../../protocol/records/record-batch.ts';
@@ -77,7 +78,7 @@ export class Writes {
     }
     if (isToldSuccess) {
       if (append === null || waiting.size === 0) return;
-      const lost = evidence(batch, 'sequenceReused', sum(waiting), offsetsOf(append), '');
+      const lost = evidence(batch, 'sequenceReused', sum(waiting.values()), offsetsOf(append), '');
       this.add(batch, result, { found: [lost] });
     } else if (acks === 0 || result.errorCode === null || isRetriable(result.errorCode)) {
       const cause = causeOf(result);
@@ -159,10 +160,6 @@ function offsetsOf({ firstOffset, lastOffset }: Append): Ranges {
   return rangeOf(firstOffset, lastOffset + 1);
 }
 
-function sum(counts: ReadonlyMap<number, number>): number {
-  return [...counts.values()].reduce((a, b) => a + b, 0);
-}
-
 function evidence(
   { client: { clientId }, name: { topic, partition } }: Pick<SentBatch, 'client' | 'name'>,
   kind: Evidence['kind'],
@@ -191,8 +188,8 @@ function evidenceOf(batch: Unconfirmed): Evidence[] {
   // Nothing is lost or doubled in a transaction that does not commit.
   if (transaction?.isCommitted === false) return [];
   if (isStored || waiting.size === 0) return found;
-  if (acks === 0) return [evidence(batch, 'refusedWithoutAck', sum(waiting), [], detail)];
+  if (acks === 0) return [evidence(batch, 'refusedWithoutAck', sum(waiting.values()), [], detail)];
   return retryCount < RETRIES_OF_A_CAREFUL_CLIENT
-    ? [evidence(batch, 'notResent', sum(waiting), [], detail)]
+    ? [evidence(batch, 'notResent', sum(waiting.values()), [], detail)]
     : [];
 }

@@ -1,6 +1,7 @@
 /** Finds the output that an application has given up: `sendErrorIgnored` and `notFlushed`. */
 
 import { groupBy } from '../../../base/collections/maps.ts';
+import { sumOf } from '../../../base/collections/sums.ts';
 import { formatName, formatPartition } from '../../../broker/core/why/formatting.ts';
 import { errorName } from '../../../protocol/error-codes.ts';
 import type { Evidence } from '../findings/finding-kinds.ts';
@@ -83,10 +84,7 @@ function writesWithFate(model: Flow, fate: 'dropped' | 'unknown'): OpenWrite[] {
     .filter((it) => it.transaction?.isCommitted !== false && isCommitted(it));
   return due.filter((write) => {
     if (write.errorCode === null) return fate === 'dropped';
-    const droppedCount = due.reduce(
-      (sum, it) => sum + (it.output === write.output ? it.recordCount : 0),
-      0,
-    );
+    const droppedCount = sumOf(due, (it) => (it.output === write.output ? it.recordCount : 0));
     return fateOf(write, committedInputCount(model, write), droppedCount) === fate;
   });
 }

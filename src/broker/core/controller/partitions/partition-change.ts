@@ -7,6 +7,7 @@
  * stores the last leader. Without ELR, the last member stays in the ISR, unless it may have lost records. A partition
  * with neither an ISR nor an ELR is left to `unclean-recovery.ts`.
  */
+import { isSameList } from '../../../../base/collections/equality.ts';
 import type { Uuid } from '../../../../base/uuid.ts';
 import type { KafkaConfig } from '../../config/kafka-config.ts';
 import { MetadataVersion } from '../../metadata/features.ts';
@@ -98,7 +99,7 @@ export function decidePartitionChange(
   const mayEmptyIsr =
     hasElr || target.isRecreated === true || (comparesLogs && target.uncleanReplica !== undefined);
   if (record.isr === null && (draft.isr.length > 0 || mayEmptyIsr)) {
-    if (!isSame(draft.isr, before.isr)) record.isr = [...draft.isr];
+    if (!isSameList(draft.isr, before.isr)) record.isr = [...draft.isr];
   }
   bumpForIsrShrink(image, before, record);
   if (hasElr) setLastKnownLeader(before, target, record);
@@ -196,7 +197,7 @@ function bumpForIsrShrink(
 function setElr(before: PartitionImage, draft: Draft, hasElr: boolean, record: ChangeRecord): void {
   const wasUnclean = record.isr !== null;
   if (wasUnclean || !hasElr) draft.elr = [];
-  if (!isSame(draft.elr, before.elr)) record.eligibleLeaderReplicas = [...draft.elr];
+  if (!isSameList(draft.elr, before.elr)) record.eligibleLeaderReplicas = [...draft.elr];
 }
 
 /**
@@ -238,14 +239,15 @@ function setAssignment(
       // A replica that a replaced reassignment was adding must not pass for one that has had the records.
       return isUnproven ? DIRECTORY_MIGRATING : before.directories[at]!;
     });
-    if (!isSame(directories, before.directories)) record.directories = directories;
+    if (!isSameList(directories, before.directories)) record.directories = directories;
   }
   const { replicas, addingReplicas, removingReplicas } = draft;
-  if (!isSame(replicas, before.replicas)) record.replicas = [...replicas];
-  if (!isSame(removingReplicas, before.removingReplicas)) {
+  if (!isSameList(replicas, before.replicas)) record.replicas = [...replicas];
+  if (!isSameList(removingReplicas, before.removingReplicas)) {
     record.removingReplicas = [...removingReplicas];
   }
-  if (!isSame(addingReplicas, before.addingReplicas)) record.addingReplicas = [...addingReplicas];
+  if (!isSameList(addingReplicas, before.addingReplicas))
+    record.addingReplicas = [...addingReplicas];
 }
 
 function changesNothing(record: ChangeRecord): boolean {
@@ -264,8 +266,4 @@ function changesNothing(record: ChangeRecord): boolean {
 
 function containsAll(whole: readonly number[], part: readonly number[]): boolean {
   return part.every((replica) => whole.includes(replica));
-}
-
-function isSame<Item>(a: readonly Item[], b: readonly Item[]): boolean {
-  return a.length === b.length && a.every((item, at) => item === b[at]);
 }

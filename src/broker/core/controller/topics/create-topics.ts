@@ -7,6 +7,7 @@
  */
 import { assert } from '../../../../base/assert.ts';
 import { NamesByCase } from '../../../../base/collections/names-by-case.ts';
+import { sumOf } from '../../../../base/collections/sums.ts';
 import { CLUSTER_METADATA_TOPIC_NAME } from '../../../../base/internal-topics.ts';
 import type { Prng } from '../../../../base/prng.ts';
 import { randomUuid, type Uuid, ZERO_UUID } from '../../../../base/uuid.ts';
@@ -35,7 +36,7 @@ import { foreignFolderError } from './foreign-folders.ts';
 import { manualAssignmentError } from './manual-assignment.ts';
 import { newPartitionRecord } from './new-partition.ts';
 import { placeReplicas } from './replica-placement.ts';
-import type { CreateTopicsAccess } from './topic-access.ts';
+import { type CreateTopicsAccess, isDescribable } from './topic-access.ts';
 
 export const TOO_MANY_PARTITIONS: ApiError = apiError(
   ErrorCode.POLICY_VIOLATION,
@@ -59,10 +60,7 @@ export function decideCreateTopics(
   const single = request.topics.filter(({ name }) => nameCounts.get(name) === 1);
   const unique = single.filter(({ name }) => isCreatable(access, name));
   const defaultPartitions = config.int('num.partitions');
-  const wantedPartitions = unique.reduce(
-    (sum, topic) => sum + wantedPartitionCount(topic, defaultPartitions),
-    0,
-  );
+  const wantedPartitions = sumOf(unique, (it) => wantedPartitionCount(it, defaultPartitions));
   const topics: CreateTopicsResponseCreatableTopicResult[] = [];
   const newRecords: MetadataRecord[] = [];
   const newNames = new NamesByCase();
@@ -103,10 +101,6 @@ export function decideCreateTopics(
  */
 function isCreatable(access: CreateTopicsAccess | null, name: string): boolean {
   return access === null || name === CLUSTER_METADATA_TOPIC_NAME || access.creatable.has(name);
-}
-
-function isDescribable(access: CreateTopicsAccess | null, name: string): boolean {
-  return access === null || access.describable.has(name);
 }
 
 /** With `odradek.tier`, new topics are tiered. The topic's config records that, so that Apache Kafka can take over. */

@@ -11,7 +11,7 @@ import { type ApiError, apiError, NO_ERROR, QUOTA_EXCEEDED } from '../api-error.
 import type { RequestOf } from '../controller-command.ts';
 import type { ControllerContext } from '../controller-context.ts';
 import { RECORDS_MAX, TOO_MANY_RECORDS } from '../record-limits.ts';
-import { type DeleteTopicsAccess, TOPIC_DENIED } from './topic-access.ts';
+import { type DeleteTopicsAccess, isDescribable, TOPIC_DENIED } from './topic-access.ts';
 
 type TopicToDelete = { readonly name: string | null; readonly topicId: Uuid };
 
@@ -100,10 +100,6 @@ export function decideDeleteTopics(
     else add(isDescribable(access, name) ? name : null, topicId, TOPIC_DENIED);
   }
   return { throttleTimeMs: mutationQuota?.throttleTimeMs ?? 0, responses };
-}
-
-function isDescribable(access: DeleteTopicsAccess | null, name: string): boolean {
-  return access === null || access.describable.has(name);
 }
 
 function isDeletable(access: DeleteTopicsAccess | null, name: string): boolean {

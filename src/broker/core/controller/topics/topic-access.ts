@@ -23,3 +23,10 @@ export const TOPIC_DENIED: ApiError = apiError(
   ErrorCode.TOPIC_AUTHORIZATION_FAILED,
   'Topic authorization failed.',
 );
+
+export function isDescribable(
+  access: CreateTopicsAccess | DeleteTopicsAccess | null,
+  name: string,
+): boolean {
+  return access === null || access.describable.has(name);
+}

@@ -6,6 +6,7 @@
  *
  * The assignor is not sticky. Otherwise a topic that is subscribed to later would be split differently from the first.
  */
+import { hasSameEntries } from '../../../../base/collections/equality.ts';
 import type { Uuid } from '../../../../base/uuid.ts';
 import type { Assignment } from '../modern/assignment.ts';
 import type { Assignor, AssignorInput, AssignorMember, AssignorOutput } from './assignor.ts';
@@ -29,7 +30,8 @@ function assign({ memberById, partitionCountByTopic }: AssignorInput): AssignorO
       const partitions = takeRange(splitByTopic.get(topicId)!, target.get(topicId));
       if (partitions.length > 0) assignment.set(topicId, partitions);
     }
-    output.set(memberId, isSame(target, assignment) ? target : assignment);
+    // Comparing the partition arrays by identity is enough, because `takeRange` reuses an unchanged array.
+    output.set(memberId, hasSameEntries(target, assignment) ? target : assignment);
   }
   return output;
 }
@@ -79,14 +81,4 @@ function takeRange(split: Split, before: readonly number[] | undefined): readonl
   const isBefore =
     before?.length === size && before[0] === start && before[size - 1] === start + size - 1;
   return isBefore ? before : Array.from({ length: size }, (_, i) => start + i);
-}
-
-/**
- * Returns true if two assignments are equal. Comparing their partition arrays by identity is enough, because
- * `takeRange` reuses an unchanged array.
- */
-function isSame(a: Assignment, b: Assignment): boolean {
-  if (a.size !== b.size) return false;
-  for (const [topicId, partitions] of a) if (b.get(topicId) !== partitions) return false;
-  return true;
 }

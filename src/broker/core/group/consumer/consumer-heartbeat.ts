@@ -3,12 +3,12 @@
  * joins, reports its subscription and owned partitions, receives its assignment, and leaves. Only this
  * protocol has static members, regular expressions, and conversion from a classic group.
  */
+import { isSameList } from '../../../../base/collections/equality.ts';
 import { randomUuid } from '../../../../base/uuid.ts';
 import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import type { ConsumerGroupHeartbeatResponse } from '../../../../protocol/generated/consumer-group-heartbeat.ts';
 import type { ConsumerHeartbeatCommand } from '../group-command.ts';
 import type { ConsumerWorkingState, Decision } from '../group-state.ts';
-import { isSameList } from '../modern/assignment.ts';
 import { groupTimeouts } from '../modern/group-timeouts.ts';
 import { scheduleMember } from '../modern/member-timers.ts';
 import {

@@ -6,6 +6,7 @@
  * pending revocation. A partition therefore never has two owners.
  */
 import { assert } from '../../../../base/assert.ts';
+import { hasSameEntries, isSameMap } from '../../../../base/collections/equality.ts';
 import type { Uuid } from '../../../../base/uuid.ts';
 import type { Assignment } from '../modern/assignment.ts';
 import { MemberState } from '../modern/modern-hard.ts';
@@ -184,12 +185,5 @@ export function isSameCurrent(a: CurrentAssignment, b: CurrentAssignment): boole
 }
 
 export function isSameEpochs(a: PartitionEpochs, b: PartitionEpochs): boolean {
-  if (a === b) return true;
-  if (a.size !== b.size) return false;
-  for (const [topicId, epochs] of a) {
-    const others = b.get(topicId);
-    if (others === undefined || others.size !== epochs.size) return false;
-    for (const [partition, epoch] of epochs) if (others.get(partition) !== epoch) return false;
-  }
-  return true;
+  return a === b || isSameMap(a, b, hasSameEntries);
 }

@@ -1,4 +1,5 @@
 /** The subscribed topics and assigned partitions of consumer and share group members. Streams groups assign tasks instead. */
+import { isSameList, isSameMap } from '../../../../base/collections/equality.ts';
 import type { Uuid } from '../../../../base/uuid.ts';
 import type { ClusterView } from '../cluster-view.ts';
 
@@ -21,19 +22,7 @@ export function readPartitions(topics: readonly WirePartitions[]): Assignment {
 }
 
 export function isSameTarget(a: Assignment, b: Assignment | undefined): boolean {
-  if (a === b) return true;
-  if (b === undefined || a.size !== b.size) return false;
-  for (const [topicId, partitions] of a) {
-    const others = b.get(topicId);
-    if (others === undefined || !isSameList(partitions, others)) return false;
-  }
-  return true;
-}
-
-export function isSameList<Item>(a: readonly Item[], b: readonly Item[]): boolean {
-  if (a.length !== b.length) return false;
-  for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false;
-  return true;
+  return a === b || (b !== undefined && isSameMap(a, b, isSameList));
 }
 
 /** Returns the ids of the named topics that exist. */

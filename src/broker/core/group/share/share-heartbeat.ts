@@ -3,11 +3,12 @@
  * joins, reports its subscription, receives its assignment, and leaves. Only this protocol initializes share state,
  * and its members never report or revoke partitions.
  */
+import { isSameList } from '../../../../base/collections/equality.ts';
 import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import type { ShareGroupHeartbeatResponse } from '../../../../protocol/generated/share-group-heartbeat.ts';
 import { hasGroup } from '../group-kinds.ts';
 import type { Decision } from '../group-state.ts';
-import { isSameList, isSameTarget, wirePartitions } from '../modern/assignment.ts';
+import { isSameTarget, wirePartitions } from '../modern/assignment.ts';
 import {
   groupTimeouts,
   SHORT_HEARTBEAT_INTERVAL_MS,

@@ -4,6 +4,7 @@
  * reply to a command lists the partitions that the caller must have the share coordinator initialize or delete.
  */
 import { getOrMake } from '../../../../base/collections/maps.ts';
+import { sumOf } from '../../../../base/collections/sums.ts';
 import type { Uuid } from '../../../../base/uuid.ts';
 import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import type { Decision, GroupSoft, ShareSoft } from '../group-state.ts';
@@ -262,9 +263,7 @@ function filtered(
 }
 
 function countOf(topics: StateTopics): number {
-  let count = 0;
-  for (const { partitions } of topics.values()) count += partitions.length;
-  return count;
+  return sumOf(topics.values(), (it) => it.partitions.length);
 }
 
 function refsOf(topics: StateTopics): SharePartitionRef[] {

@@ -5,7 +5,7 @@
  * assignment is delayed.
  */
 
-import { hasSameEntries } from '../../../../base/collections/maps.ts';
+import { hasSameEntries } from '../../../../base/collections/equality.ts';
 import { StreamsStatus } from '../../../../protocol/streams-status.ts';
 import type { Decision, ResolvedTopology } from '../group-state.ts';
 import { groupTimeouts } from '../modern/group-timeouts.ts';

@@ -9,6 +9,7 @@
  * task becomes a standby as it is revoked, and a standby stays until it can become active.
  */
 import { assert } from '../../../../base/assert.ts';
+import { hasSameEntries, isSameList, isSameMap } from '../../../../base/collections/equality.ts';
 import {
   type HeldTasks,
   NOTHING_HELD,
@@ -275,7 +276,7 @@ export function isSameCurrentTasks(
 export function isSameHeld(a: HeldTasks, b: HeldTasks): boolean {
   return (
     a === b ||
-    (isSameMap(a.active, b.active, isSameEpochs) &&
+    (isSameMap(a.active, b.active, hasSameEntries) &&
       isSameTasks(a.standby, b.standby) &&
       isSameTasks(a.warmup, b.warmup))
   );
@@ -290,22 +291,5 @@ export function isSameAssignment(a: TaskAssignment, b: TaskAssignment): boolean 
 }
 
 function isSameTasks(a: TaskIds, b: TaskIds): boolean {
-  return isSameMap(a, b, (x, y) => x.length === y.length && x.every((task, i) => task === y[i]));
-}
-
-function isSameEpochs(a: ReadonlyMap<number, number>, b: ReadonlyMap<number, number>): boolean {
-  return isSameMap(a, b, (x, y) => x === y);
-}
-
-function isSameMap<Key, Value>(
-  a: ReadonlyMap<Key, Value>,
-  b: ReadonlyMap<Key, Value>,
-  isSame: (x: Value, y: Value) => boolean,
-): boolean {
-  if (a.size !== b.size) return false;
-  for (const [key, value] of a) {
-    const other = b.get(key);
-    if (other === undefined || !isSame(value, other)) return false;
-  }
-  return true;
+  return isSameMap(a, b, isSameList);
 }

@@ -111,8 +111,7 @@ function openDraft({ memberById, subtopologyById, standbyReplicas }: TaskAssigno
   const processById: Map<string, TaskProcess> = new Map();
   const owners = inHashOrder(memberById.keys()).map((memberId) => {
     const { processId, tasks: current, taskOffsets } = memberById.get(memberId)!;
-    const process = processById.get(processId) ?? new TaskProcess();
-    processById.set(processId, process);
+    const process = getOrMake(processById, processId, () => new TaskProcess());
     const owner = process.addMember(memberId);
     for (const task of tasksOf(current.active)) task.activeBefore = owner;
     for (const task of tasksOf(current.standby))

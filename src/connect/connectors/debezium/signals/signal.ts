@@ -1,5 +1,6 @@
 /** Debezium's signals, which arrive as rows of a table or as records of a topic. */
 import { isObject } from '../../../../base/json/is-object.ts';
+import { tryParseJson } from '../../../../base/json/try-parse.ts';
 import { checkPatterns, matchesAny, type NameFilter } from '../../sql/name-patterns.ts';
 
 /** `data` is JSON text, or the value that it stands for. */
@@ -50,12 +51,8 @@ export function parseSignal({ type, data: given }: RawSignal): Signal {
 }
 
 export function parseData(given: unknown): Record<string, unknown> {
-  try {
-    const data: unknown = typeof given === 'string' ? JSON.parse(given || '{}') : (given ?? {});
-    if (isObject(data)) return data;
-  } catch {
-    // The error below covers text that is not JSON.
-  }
+  const data = typeof given === 'string' ? tryParseJson(given || '{}') : (given ?? {});
+  if (isObject(data)) return data;
   throw new SignalError('its data is not a JSON object');
 }
 

@@ -24,7 +24,7 @@ import { filesOfJdbcUrl, parseJdbcUrl } from '../url/jdbc-url.ts';
 import {
   checkKeyOptions,
   commonOptions,
-  INSERT_MODES,
+  INSERT_MODE_SETTING,
   type SinkOptions,
   TOPIC_PLACEHOLDER,
 } from './sink-options.ts';
@@ -32,12 +32,7 @@ import { openSinkTask } from './sink-task.ts';
 
 const SETTINGS = {
   ...CONFLUENT_SETTINGS,
-  'insert.mode': setting.choice(INSERT_MODES, {
-    default: 'insert',
-    ignoreCase: true,
-    importance: 'HIGH',
-    doc: 'The statement that writes a record.',
-  }),
+  'insert.mode': INSERT_MODE_SETTING,
   'pk.mode': setting.choice(['none', 'kafka', 'record_key', 'record_value'], {
     default: 'none',
     ignoreCase: true,

@@ -18,7 +18,7 @@ import { filesOfJdbcUrl, type JdbcCredentials, parseJdbcUrl } from '../url/jdbc-
 import {
   checkKeyOptions,
   commonOptions,
-  INSERT_MODES,
+  INSERT_MODE_SETTING,
   type SinkOptions,
   TOPIC_PLACEHOLDER,
 } from './sink-options.ts';
@@ -42,12 +42,7 @@ const SETTINGS = {
     importance: 'HIGH',
     doc: "The user's password.",
   }),
-  'insert.mode': setting.choice(INSERT_MODES, {
-    default: 'insert',
-    ignoreCase: true,
-    importance: 'HIGH',
-    doc: 'The statement that writes a record.',
-  }),
+  'insert.mode': INSERT_MODE_SETTING,
   'primary.key.mode': setting.choice(
     ['none', 'kafka', 'record_key', 'record_value', 'record_header'],
     {

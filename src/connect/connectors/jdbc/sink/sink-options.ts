@@ -1,10 +1,20 @@
 /** What Confluent's and Debezium's JDBC sinks have in common, after their settings are parsed. */
 import { parseList } from '../../../../base/text/config-def.ts';
-import type { Problem, RawConfig } from '../../../data/config.ts';
+import { type Problem, type RawConfig, type Setting, setting } from '../../../data/config.ts';
 import { type RetrySettings, UNLIMITED_RETRIES } from '../../sql/failures.ts';
 import type { TimeZone } from '../../time-zone.ts';
 
-export const INSERT_MODES = ['insert', 'upsert', 'update'] as const;
+const INSERT_MODES = ['insert', 'upsert', 'update'] as const;
+
+export const INSERT_MODE_SETTING: Setting<SinkOptions['insertMode']> = setting.choice(
+  INSERT_MODES,
+  {
+    default: 'insert',
+    ignoreCase: true,
+    importance: 'HIGH',
+    doc: 'The statement that writes a record.',
+  },
+);
 
 // biome-ignore lint/suspicious/noTemplateCurlyInString: this is the syntax of the setting
 export const TOPIC_PLACEHOLDER = '${topic}';

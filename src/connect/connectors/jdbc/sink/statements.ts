@@ -1,4 +1,5 @@
 /** Builds the SQL of the JDBC sink. Names are always quoted, and the values of records are always parameters. */
+import { groupBy } from '../../../../base/collections/maps.ts';
 import { BATCH_BYTES, rowBytes } from '../../sql/row-queue.ts';
 import { type Cell, type Dialect, quoteTable, type Statement, tableText } from '../dialect.ts';
 import type { Change, SinkColumn, TableShape } from './changes.ts';
@@ -13,11 +14,7 @@ export type Batch = readonly [Change, ...Change[]];
 
 /** Reorders changes so that those of a table are consecutive, and keep their order. */
 export function groupByTable(changes: readonly Change[]): Change[] {
-  const byTable = new Map<string, Change[]>();
-  for (const change of changes) {
-    const table = tableText(change.shape.table);
-    (byTable.get(table) ?? byTable.set(table, []).get(table)!).push(change);
-  }
+  const byTable = groupBy(changes, (change) => tableText(change.shape.table));
   return [...byTable.values()].flat();
 }
 

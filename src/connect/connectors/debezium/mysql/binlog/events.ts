@@ -6,6 +6,7 @@
  */
 import { inflateSync } from 'node:zlib';
 import { CompressionType, decompress } from '../../../../../protocol/compression/compression.ts';
+import { formatUuid } from '../../../../../schema/core/uuid-text.ts';
 import { ConnectError } from '../../../../data/errors.ts';
 import type { TableName } from '../../common/table-mapping.ts';
 import type { Gtid } from './gtid-set.ts';
@@ -243,10 +244,6 @@ function decodePayload(reader: Reader): EventBody {
   }
   const type = isCompressed ? CompressionType.ZSTD : CompressionType.NONE;
   return { type: 'PAYLOAD', events: decompress(type, reader.rest(), EVENT_BYTES_MAX) };
-}
-
-export function formatUuid(bytes: Buffer): string {
-  return bytes.toString('hex').replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
 }
 
 function mysqlGtid(source: string, number: bigint, commitMicros: bigint | null): EventBody {

@@ -3,6 +3,7 @@
  * comes from the table's definition, which must therefore agree with all that the map says. If the map has character sets
  * or members, those are used.
  */
+import { formatUuid } from '../../../../../schema/core/uuid-text.ts';
 import { ConnectError } from '../../../../data/errors.ts';
 import type { Row, TableMapping } from '../../common/table-mapping.ts';
 import type { Charsets, Decoder } from '../charsets.ts';
@@ -17,7 +18,7 @@ import {
   readTimestamp,
   TypeCode,
 } from './column-codes.ts';
-import { formatUuid, type TableMap } from './events.ts';
+import type { TableMap } from './events.ts';
 import { jsonText } from './json.ts';
 import type { Reader } from './reader.ts';
 import { LARGE_TYPES, type LoggedColumn, type LoggedTable } from './row-metadata.ts';

@@ -3,6 +3,7 @@
  * Replaying those up to an offset gives the definitions with which the events after that offset are read.
  */
 import { isObject } from '../../../../../base/json/is-object.ts';
+import { tryParseJson } from '../../../../../base/json/try-parse.ts';
 import { ConnectError } from '../../../../data/errors.ts';
 import type { Flat } from '../../../../data/record.ts';
 import type { TableName } from '../../common/table-mapping.ts';
@@ -64,13 +65,9 @@ export function tableChangesOf(change: SchemaChange): TableChange[] {
 
 /** `place` names the record in the error. */
 export function parseHistoryRecord(text: string, place: string): HistoryRecord {
-  try {
-    const record: unknown = JSON.parse(text);
-    const isValid = isObject(record) && isObject(record['source']) && isObject(record['position']);
-    if (isValid && typeof record['ddl'] === 'string') return record as HistoryRecord;
-  } catch {
-    // The error below covers text that is not JSON.
-  }
+  const record = tryParseJson(text);
+  const isValid = isObject(record) && isObject(record['source']) && isObject(record['position']);
+  if (isValid && typeof record['ddl'] === 'string') return record as HistoryRecord;
   throw new ConnectError(`${place} is not a record of a schema history`);
 }
 
