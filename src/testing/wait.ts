@@ -67,8 +67,8 @@ export const WAIT_TIMEOUT_MS = 4000;
 export const SEED_TIMEOUT_MS = 30_000;
 export const POLL_INTERVAL_MS = 10;
 /**
- * A wait also polls without a change, to notice what no version covers, such as a revoked ACL. The pause is so long that
- * those polls take 1 % of the time.
+ * A wait also polls without a change, to notice what no version covers, such as a lost connection. The pause is so long
+ * that those polls take 1 % of the time.
  */
 const UNCHANGED_PAUSE = { pollFactor: 100, minMs: 1000, maxMs: 30_000 } as const;
 const NO_RESPONSE = 'the brokers did not respond';

@@ -15,7 +15,11 @@ const FOREVER_MS = 600_000;
 
 async function startWatched() {
   const topics = { orders: { records: [{ value: 'a' }, { value: 'b' }] }, other: {} };
-  const { broker, target, context } = await launchTestBroker({ topics }, {});
+  const config = {
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'allow.everyone.if.no.acl.found': 'true',
+  };
+  const { broker, target, context } = await launchTestBroker({ topics, config }, {});
   onTestFinished(() => broker.stop());
   const client = new kafkajs.Kafka({ brokers: [broker.bootstrapServers], logLevel: 0 });
   const admin = client.admin();
@@ -34,6 +38,20 @@ const deleteRecords: Change = async ({ admin }) => {
   await admin.fetchTopicMetadata({ topics: ['orders'] });
   await admin.deleteTopicRecords({ topic: 'orders', partitions: [{ partition: 0, offset: '2' }] });
 };
+const deny =
+  (resourceType: kafkajs.AclResourceTypes, resourceName: string): Change =>
+  ({ admin }) => {
+    const entry = {
+      resourceType,
+      resourceName,
+      resourcePatternType: kafkajs.ResourcePatternTypes.LITERAL,
+      principal: 'User:ANONYMOUS',
+      host: '*',
+      operation: kafkajs.AclOperationTypes.ALL,
+      permissionType: kafkajs.AclPermissionTypes.DENY,
+    };
+    return admin.createAcls({ acl: [entry] });
+  };
 const restore: Change = async ({ kafka }) => kafka.restore(await kafka.snapshot());
 
 describe('the version of the watched state', () => {
@@ -43,6 +61,8 @@ describe('the version of the watched state', () => {
     ['a deletion', ORDERS, ({ admin }) => admin.deleteTopics({ topics: ['orders'] })],
     ['a restore', ORDERS, restore],
     ['a shutdown', ORDERS, ({ broker }) => broker.stop()],
+    ["a topic's ACL", ORDERS, deny(kafkajs.AclResourceTypes.TOPIC, 'orders')],
+    ["a group's ACL", BILLING, deny(kafkajs.AclResourceTypes.GROUP, 'billing')],
     ['a commit', BILLING, ({ kafka }) => kafka.group('billing').reset({ to: 'latest' })],
     ["the deletion of a group's unread records", BILLING, deleteRecords],
     [

@@ -46,7 +46,8 @@ function stateOf(process: ProcessView, { topic, group }: Watched): unknown {
   if (broker === null || !isServing || isStopping) return null;
   const { groups, partitions, sharePartitions } = broker;
   const logsOf = (name: string): unknown => partitions.findTopic(name)?.map(logState);
-  if (group === undefined) return logsOf(topic ?? '');
+  const aclIds = [...broker.metadata.image.acls.keys()];
+  if (group === undefined) return [aclIds, logsOf(topic ?? '')];
   const status = groups.statusOf(group, process.nowMs(), process.wallMs());
   const { members = [], offsets = [] } = status ?? {};
   const shares = [...sharePartitions.values()].filter(({ groupId }) => groupId === group);
@@ -60,6 +61,7 @@ function stateOf(process: ProcessView, { topic, group }: Watched): unknown {
   // A change of the group is visible once its records in this partition are committed.
   const shard = partitions.findTopic(GROUP_METADATA_TOPIC_NAME)?.[groups.topic.partitionFor(group)];
   return [
+    aclIds,
     status?.state,
     members.map(({ memberId, assignment }) => [memberId, assignment]),
     shares.map(({ state }) => state === null),
