@@ -270,6 +270,38 @@ describe('Protobuf', () => {
     expect(strict.decode(strict.encode(json))).toBe(json);
   });
 
+  it('reads the value of another version only if its fields have kept their wire types', () => {
+    const versionOf = (fields) =>
+      openDataCodec('PROTOBUF', `syntax = "proto3"; message V { ${fields} }`, []);
+    const reader = versionOf('int64 a = 1; double b = 2;');
+    const read = (fields, value) => {
+      const writer = versionOf(fields);
+      return reader.decodeValue(writer.encodeValue(value, NATURAL), NATURAL, writer);
+    };
+    const value = { a: 1, b: -0, c: 'x' };
+    expect(read('int32 a = 1; double b = 2; string c = 3;', value)).toEqual({ a: '1', b: -0 });
+    expect(() => read('string a = 1;', { a: 'hi' })).toThrow('the field a has the wire type 2');
+  });
+
+  describe('bytes', () => {
+    const raw = openDataCodec('PROTOBUF', 'syntax = "proto3"; message R { bytes a = 1; }', []);
+
+    it.each(['h', 'hello', 'hell o', 'hello===', 'h=QQ=='])(
+      'refuses %s, in which a character would be lost',
+      (a) => expect(() => raw.encodeValue({ a }, NATURAL)).toThrow('a: expected base64'),
+    );
+
+    it.each([
+      ['', ''],
+      ['QQ', 'QQ=='],
+      ['QUJD\nQQ==\n', 'QUJDQQ=='],
+      ['-_8', '+/8='],
+      ['QQ==Qg==', 'QUI='],
+    ])('takes %j', (a, standard) => {
+      expect(raw.decode(raw.encodeValue({ a }, NATURAL))).toBe(`{"a":"${standard}"}`);
+    });
+  });
+
   it('keeps awkward names as data', () => {
     const fields = String.raw`int32 a = 1 [json_name = "__proto__"]; map<string, int32> b = 2 [json_name = "\"é\\"];`;
     const odd = openDataCodec('PROTOBUF', `syntax = "proto3"; message Odd { ${fields} }`, []);

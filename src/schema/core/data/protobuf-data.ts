@@ -72,12 +72,15 @@ export class ProtobufCodec implements DataCodec {
     });
   }
 
-  /** The writer's schema only identifies the message type: Protobuf's wire format is the same in every version. */
+  /** The writer's schema only identifies the message type, because a field has the same number in every version. */
   decodeValue(payload: Buffer, _view: NaturalView, writer: DataCodec): unknown {
     const from = new DataReader(payload);
     const { typeName } = (writer as ProtobufCodec).messages.read(from);
-    if (typeName === this.recordName) return readProtobuf(this.plan, from);
-    throw new InvalidRecordError(`the message is ${typeName}, not ${this.recordName}`);
+    if (typeName !== this.recordName)
+      throw new InvalidRecordError(`the message is ${typeName}, not ${this.recordName}`);
+    if (writer === this) return readProtobuf(this.plan, from);
+    // Another version may give a field another wire type, from which the runtime would read a wrong value.
+    return JSON.parse(printProtobuf(this.plan, from).toString());
   }
 
   messageNameOf(payload: Buffer): string | null {

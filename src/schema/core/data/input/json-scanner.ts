@@ -1,4 +1,5 @@
 /** Splits the UTF-8 of standard JSON into tokens, without creating a string or an object for any of them. */
+import { LEVELS_MAX } from '../../../../base/json/lossless-json.ts';
 import { Mark } from '../json-writer.ts';
 
 export const Kind = {
@@ -23,7 +24,6 @@ export type Token = number;
 export const Slot = { START: 1, END: 2, NEXT: 3, COUNT: 4 } as const;
 export const NONE = -1;
 
-const LEVELS_MAX = 500;
 /** The names of a larger object are compared through a `Set`. */
 const PAIRWISE_NAMES_MAX = 32;
 const LITERALS = ['null', 'false', 'true'];

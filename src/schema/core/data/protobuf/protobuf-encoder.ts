@@ -258,9 +258,11 @@ export class ProtobufEncoder {
     const node = this.input.node(token);
     if (ArrayBuffer.isView(node)) return node;
     if (typeof node !== 'string' || !BASE64.test(node)) throw this.mismatch('base64', token);
-    // Node stops at the first padding.
-    if (!/=[^=]/.test(node)) return Buffer.from(node, 'base64');
-    return Buffer.concat(node.split('=').map((it) => Buffer.from(it, 'base64')));
+    // Node stops at the first padding, and drops a last character that makes no byte.
+    const runs = node.replace(/\s/g, '').match(/[^=]+/g) ?? [];
+    if (runs.some((it) => it.length % 4 === 1)) throw this.mismatch('base64', token);
+    const parts = runs.map((it) => Buffer.from(it, 'base64'));
+    return parts.length === 1 ? parts[0]! : Buffer.concat(parts);
   }
 
   private textOf(token: Token, expected: string): string {
