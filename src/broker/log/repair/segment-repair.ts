@@ -54,6 +54,7 @@ export class SegmentRepair {
   /** The position in the old file up to which the new one is complete. */
   private copiedBytes = 0;
   private hasOtherVersion = false;
+  private movesTransactions = false;
 
   constructor(log: Log, segment: Segment) {
     this.log = log;
@@ -205,6 +206,9 @@ export class SegmentRepair {
     const report = yield* this.check(copy, endOffset, true);
     if (report.damage.length > 0) return;
     copy.adoptIndexes(report.rebuilt);
+    // A transaction that is aborted later may begin earlier in this version. The later snapshots must not outlive the swap.
+    this.movesTransactions = report.firstOpenOffset !== Infinity;
+    if (this.movesTransactions) log.snapshots.removeOutside(-1, copy.baseOffset);
     yield* flushCleaned(log, copy);
     log.missing.expect(0, endOffset);
     log.missing.tombstones.extendTo(endOffset);
@@ -311,7 +315,7 @@ export class SegmentRepair {
       copy.baseOffset < log.loadedEndOffset &&
       log.segments.floorIndex(copy.baseOffset) >= log.segments.count - 2;
     const wasSkipped = old.some(({ soundness }) => soundness.wasReplayedDamaged);
-    if (!isRecent && !wasSkipped) return;
+    if (!isRecent && !wasSkipped && !this.movesTransactions) return;
     // Everything that was derived from the producer state may lack the repaired batches.
     log.snapshots.removeOutside(-1, copy.baseOffset);
     // A reload would forget the batches of later damage, so a mere precaution waits for that repair.
