@@ -13,10 +13,12 @@ type Words = readonly string[];
 
 export type ScriptCommand = {
   /**
-   * The program and its arguments, without wrappers such as `env`. A word with the variable of a loop appears once for
-   * each value, and an unknown variable stays as it is written.
+   * The program and its arguments, without wrappers such as `env`, or a script that is followed. A word with the variable
+   * of a loop appears once for each value, and an unknown variable stays as it is written.
    */
   readonly words: Words;
+  /** The values that it assigns, its wrappers, and the options that it gives to the image's entry point. */
+  readonly prefix: Words;
   readonly directory: string;
   readonly redirects: readonly { readonly operator: string; readonly target: string }[];
   /** The text of its here-documents. */
@@ -48,9 +50,9 @@ export function scriptCommands(service: ComposeService): ScriptCommand[] {
 
 /** Returns a line for each command that a service runs, without the scripts that `sh -c` or `eval` is given. */
 export function commandLines(service: ComposeService): string {
-  const lineOf = ({ words, isFollowed }: ScriptCommand): string =>
-    words.filter((it) => !isFollowed || !/\s/.test(it)).join(' ');
-  return scriptCommands(service).map(lineOf).join('\n');
+  return scriptCommands(service)
+    .map((it) => it.words.join(' '))
+    .join('\n');
 }
 
 class ScriptReader {
@@ -88,7 +90,7 @@ class ScriptReader {
     if (script !== undefined) forEachChild(script, (it) => this.visit(it));
   }
 
-  call(given: Words, redirects: readonly Bash.Redirection[] = []): void {
+  call(given: Words, redirects: readonly Bash.Redirection[] = [], values: Words = []): void {
     const start = given.findIndex((it) => !WRAPPER.test(it));
     const words = start < 0 ? [] : given.slice(start);
     const [program = '', ...args] = words;
@@ -102,7 +104,9 @@ class ScriptReader {
     // Only the container's own command passes its certainty on to a script.
     if (start > 0 || (script !== undefined && this.commands.length > 0)) this.isCertain = false;
     const isFollowed = script !== undefined && !words.slice(1).some((it) => SHELL.test(it));
-    this.add(words, { redirects: targets, input, isFollowed });
+    const own = words.filter((it) => !(isFollowed && /\s/.test(it) && script.includes(it)));
+    const prefix = [...values, ...given.slice(0, given.length - words.length)];
+    this.add(own, { prefix, redirects: targets, input, isFollowed });
     this.piped = input;
     for (const it of input === '' ? [] : [...targets.map(({ target }) => target), ...args])
       this.documents.set(posix.resolve(this.directory, it), input);
@@ -119,7 +123,7 @@ class ScriptReader {
   private add(words: Words, rest: Partial<ScriptCommand> = {}): void {
     const { directory } = this;
     const isCertain = this.isCertain && !this.hasGuess;
-    const defaults = { redirects: [], input: '', isFollowed: false };
+    const defaults = { prefix: [], redirects: [], input: '', isFollowed: false };
     this.commands.push({ words, directory, isCertain, ...defaults, ...rest });
   }
 
@@ -183,13 +187,15 @@ class ScriptReader {
       .flat()
       .flatMap((it) => (it.type === 'Word' ? this.fieldsOf(it) : []));
     // An assignment in front of a program does not apply to its arguments, or to later commands.
-    const assigned = name === undefined || words.some((it) => SHELL.test(it)) ? prefix : [];
-    for (const it of [...assigned, ...args])
-      if (it.type === 'Assignment') {
-        const isWhole = it.value.type === 'Word' && !it.append;
-        this.variables.set(it.name, isWhole ? this.valuesOf(it.value, true) : [`$${it.name}`]);
-      }
-    this.call(words, redirects);
+    const isLasting = name === undefined || words.some((it) => SHELL.test(it));
+    const values = [...prefix, ...args].flatMap((it) => {
+      if (it.type !== 'Assignment') return [];
+      const isWhole = it.value.type === 'Word' && !it.append;
+      const value = isWhole ? this.valuesOf(it.value, true) : [`$${it.name}`];
+      if (isLasting || args.includes(it)) this.variables.set(it.name, value);
+      return isWhole ? value : it.text;
+    });
+    this.call(words, redirects, values);
   }
 
   private inSubshell(read: () => void): void {

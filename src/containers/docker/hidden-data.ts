@@ -125,8 +125,10 @@ function namedInVolume(
   );
   const texts = scriptCommands(plan)
     .filter((it) => !/^(?:ch(?:own|mod|grp)|mkdir|rm)$/.test(posix.basename(it.words[0] ?? '')))
-    .flatMap(({ words, redirects, input, isFollowed }) => [
-      ...(isFollowed ? words.filter((it) => !/\s/.test(it)) : [...words, input]),
+    .flatMap(({ prefix, words, redirects, input, isFollowed }) => [
+      ...prefix,
+      ...words,
+      isFollowed ? '' : input,
       ...redirects.map(({ target }) => target),
     ]);
   const paths = [...texts, ...plan.environment.values()]

@@ -31,6 +31,7 @@ export type ScriptPaths = {
 const REPORTS =
   /^(?:ls|echo|printf|stat|du|df|id|whoami|date|pwd|sleep|sync|umask|set|true|:|exit|cd|export|)$/;
 const RECURSIVE = /^-(?:[a-z]*R|-recursive)/;
+const PATH_MAX = 4096;
 
 export function scriptPaths(service: ComposeService): ScriptPaths {
   const paths: ScriptPaths = {
@@ -50,7 +51,8 @@ export function scriptPaths(service: ComposeService): ScriptPaths {
 function addPaths(command: ScriptCommand, paths: ScriptPaths): void {
   const { changedTrees, changed, written, removed, created, tested, read } = paths;
   const add = (list: string[], words: readonly string[]): void => {
-    for (const it of words) if (it !== '') list.push(posix.resolve(command.directory, it));
+    for (const it of words)
+      if (it !== '' && it.length < PATH_MAX) list.push(posix.resolve(command.directory, it));
   };
   for (const { operator, target } of command.redirects)
     add(operator.startsWith('<') ? read : operator.endsWith('>>') ? changed : written, [target]);
@@ -73,10 +75,8 @@ function addPaths(command: ScriptCommand, paths: ScriptPaths): void {
   } else if (name === 'find' && has(/^(?:-delete|rm)$/)) add(removed, args.slice(0, 1));
   else if (name === 'find' && has(/^ch(?:own|mod|grp)$/)) add(changedTrees, args.slice(0, 1));
   else if (!REPORTS.test(name)) {
-    // The text of `sh -c` is judged by its own commands.
-    const texts = command.isFollowed
-      ? command.words.filter((it) => !/\s/.test(it))
-      : [...command.words, command.input];
+    // A here-document that a shell reads is judged by its own commands.
+    const texts = [...command.words, command.isFollowed ? '' : command.input];
     const mentioned = texts.flatMap((it) => [it, ...it.split(/[\s"']+/)]);
     add(
       read,

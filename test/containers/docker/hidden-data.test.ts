@@ -3,6 +3,7 @@ import { symlinkSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
+import { dataAccessOf } from '../../../src/containers/docker/hidden-data.ts';
 import { broker, plan, ZOOKEEPER } from './planned-project.ts';
 
 const BITNAMI = { image: 'bitnami/kafka:3.6', volumes: ['./queue:/bitnami/kafka'] };
@@ -237,6 +238,17 @@ it.each<[object]>([
   ],
 ])('does not warn of the ordinary mounts of %j', (services) => {
   expect(plan(services, DATA).notes('up')).not.toContain('warning');
+});
+
+it.each([
+  [['sh', '-c', 'export STORE=/d/certs/a.jks; seed']],
+  [['sh', '-c', 'STORE=/d/certs/a.jks seed']],
+  [['env', 'STORE=/d/certs/a.jks', 'seed']],
+  [['--store=/d/certs/a.jks']],
+])('warns of a file in a hidden volume that only a variable or an option names: %j', (command) => {
+  const seed = { image: 'busybox', volumes: ['data:/d'], command };
+  const { plans } = plan({ zookeeper: ZOOKEEPER, kafka: broker('kafka', {}, CONFLUENT), seed });
+  expect(dataAccessOf(plans.at(-1)!, plans, '/').withheld).toEqual(['/d/certs/a.jks']);
 });
 
 it("names each service that still mounts Kafka's data, also without the table", () => {

@@ -4,6 +4,7 @@ import { chmodSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { ComposeService } from '../../../src/containers/compose/file/service.ts';
+import { commandLines } from '../../../src/containers/compose/script-commands.ts';
 import {
   alwaysDeletedTrees,
   deletedTrees,
@@ -94,6 +95,18 @@ it('a mounted script counts even if it runs from a copy', () => {
   const files = { 'scripts/a.sh': `rm -rf ${DATA}` };
   const service = serviceOf('cp /scripts/a.sh /tmp/b && /tmp/b', files);
   expect([deletedTrees(service), alwaysDeletedTrees(service)]).toEqual([[DATA], []]);
+});
+
+it('a mounted script keeps the arguments that have spaces, because it may run them', () => {
+  const files = { 'scripts/a.sh': 'exec rpk "$@"' };
+  const service = serviceOf('sh /scripts/a.sh "--seeds b:1" "cat /a/key"', files);
+  expect(commandLines(service)).toContain('--seeds b:1');
+  expect(scriptPaths(service).read).toContain('/a/key');
+});
+
+it('a word that is longer than any path is no pattern', () => {
+  const { read } = scriptPaths(serviceOf(`cat /b - <<EOF\n{"a":"${'x'.repeat(70_000)}"}\nEOF`));
+  expect(new Set(read.filter((it) => relationOf(it, '/b') !== null))).toEqual(new Set(['/b']));
 });
 
 it.each([
