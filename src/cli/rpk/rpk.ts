@@ -30,6 +30,10 @@ const DELEGATED: { readonly [command: string]: Words } = {
   'group describe': ['groups', 'describe'],
 };
 
+/** The `cluster` commands ignore other options, such as `-v` in a health check. These would select another format or server. */
+const REFUSED_FOR_CLUSTER =
+  /(?<!\S)(?:--format=(?!text\b)\S*|--(?:json|bootstrap-server|command-config|tls(?:-ca)?)(?![\w-])|-b ?\S+:\d+)/;
+
 export async function runRpk(
   words: Words,
   runOwn: (words: Words) => Promise<unknown>,
@@ -59,8 +63,8 @@ export async function runRpk(
   const variables = usesAdminApi && named === undefined && local !== undefined ? {} : process.env;
   const connection = { bootstrapServer: named ?? local, ...securityOf(args.settings, variables) };
   if (command.startsWith('cluster ')) {
-    const format = args.items.map(rpkWord).find((it) => /^--format=(?!text$)/.test(it));
-    if (format !== undefined) throw new UserError(`rpk ${command} ${format} is not supported`);
+    const refused = REFUSED_FOR_CLUSTER.exec(args.items.map(rpkWord).join(' '))?.[0];
+    if (refused !== undefined) throw new UserError(`rpk ${command} ${refused} is not supported`);
     const { printCluster, printHealth, setProperty } = await import('./cluster.ts');
     if (command === 'cluster info') return printCluster(connection);
     // The container's own broker has an admin port only if `rpk redpanda start` has started it.

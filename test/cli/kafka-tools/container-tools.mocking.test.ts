@@ -279,8 +279,18 @@ describe("rpk's topic commands", () => {
     expect(stderr).toContain(`unknown option '${option}'`);
   });
 
-  it('rpk cluster info refuses a format other than text', async () => {
-    await expect(run('rpk cluster info --format json')).rejects.toThrow('is not supported');
+  it.each([
+    'info --format json',
+    'info --json',
+    'info -b other:9092',
+    'health --bootstrap-server other:9092',
+    'health --tls',
+  ])('rpk cluster %s fails instead of ignoring the option', async (words) => {
+    await expect(run(`rpk cluster ${words}`)).rejects.toThrow('is not supported');
+  });
+
+  it("rpk cluster info accepts Redpanda's options that only select what it prints", async () => {
+    expect(await run('rpk cluster info -b -v --format text')).toContain('BROKERS');
   });
 });
 
