@@ -17,8 +17,6 @@ import { RECOVERY_MS, type Workload } from './workload.ts';
 /** How long the operator watches an offline partition before it gives up its records. */
 const UNCLEAN_ELECTION_DELAY_MS = 8000;
 const UNCLEAN = 1;
-const NO_GOOD_COPY =
-  / in (\/[^/]+)\/([^/]+)\/\d+\.log, offsets (\d+) .* because (broker \d+ has no good copy(, |\.))+ See/;
 /** A process also stops waiting for its disk, which replication can keep busy. */
 const DRAIN_MS_MAX = 5000;
 
@@ -173,12 +171,12 @@ export class Operator {
     const { stage } = this;
     const { machines, judge } = stage;
     for (const { nodeId, sim, isUp } of machines.nodes) {
-      const hopeless = (isUp ? [...sim.broker.findings.values()] : []).flatMap(({ sentence }) => {
-        const [, directory, name, offset] = NO_GOOD_COPY.exec(sentence) ?? [];
-        if (name === undefined) return [];
+      const hopeless = (isUp ? [...sim.broker.findings.values()] : []).flatMap(({ records }) => {
+        if (records?.onlyCopy === undefined) return [];
+        const { partition: name, onlyCopy } = records;
         const others = before.of(name).copies.filter((it) => it.nodeId !== nodeId);
-        const isOnlyCopy = others.every(({ endOffset }) => endOffset <= Number(offset));
-        return isOnlyCopy ? { directory: directory!, name } : [];
+        const isOnlyCopy = others.every(({ endOffset }) => endOffset <= onlyCopy.firstOffset);
+        return isOnlyCopy ? { directory: onlyCopy.logDirectory, name } : [];
       });
       if (hopeless.length === 0) continue;
       this.shutDown([nodeId]);

@@ -26,6 +26,8 @@ export type AffectedRecords = {
   readonly lastOffset?: number;
   /** Whether compaction can explain why that offset has not returned. */
   readonly mayBeCompacted?: boolean;
+  /** Where the damage begins, if every other replica has answered that it has no good copy. */
+  readonly onlyCopy?: { readonly logDirectory: string; readonly firstOffset: number } | undefined;
   /** The files or the directory in which the records are set aside. */
   readonly path?: string;
   /** The producers whose transactions the broker has aborted, although they were possibly committed. */

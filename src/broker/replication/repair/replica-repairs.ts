@@ -12,6 +12,7 @@ import { metadataVersionOf, type PartitionImage } from '../../core/metadata/imag
 import type { Fault } from '../../core/replica/faults.ts';
 import { NO_PEER, PENDING, type PeerAnswer, type Refusal } from '../../core/replica/peer-answer.ts';
 import { type Action, actionFor } from '../../core/replica/repair-table.ts';
+import type { AffectedRecords } from '../../core/why/node-facts.ts';
 import type { Log } from '../../log/log.ts';
 import type { LogManager } from '../../log/manager/log-manager.ts';
 import type { RangeFetch } from '../../log/repair/range-fetch.ts';
@@ -35,6 +36,8 @@ type DamagedReplica = {
   nextOffset: number;
   /** Why the last attempt failed. */
   obstacles: string[];
+  /** Whether each obstacle is a replica without a good copy. */
+  isOnlyCopy?: boolean;
   /** The refusals of the current round. */
   refusals: Refusal[];
   /** What the other replicas have answered until the last round. */
@@ -361,6 +364,8 @@ export class ReplicaRepairs {
       .sort(([a], [b]) => a - b)
       .map(([id, why]) => `broker ${id} ${describeRefusal(why)}`);
     replica.refusals.push(...refusals.values());
+    replica.isOnlyCopy =
+      obstacle === null && [...refusals.values()].every((it) => it.kind === 'noGoodCopy');
     if (obstacle !== null) replica.obstacles = [obstacle];
     if (repaired.length === 0) return;
     replica.obstacles = [];
@@ -384,7 +389,7 @@ export class ReplicaRepairs {
     return this.node.image.topicsById.get(topicId)?.partitions[partitionIndex];
   }
 
-  private report({ partition, obstacles }: DamagedReplica, log: Log): void {
+  private report({ partition, obstacles, isOnlyCopy }: DamagedReplica, log: Log): void {
     const damage = log.damage.flatMap(({ segment, range }) =>
       readablePart(log, range).map((part) => ({ segment, range: part })),
     );
@@ -394,11 +399,15 @@ export class ReplicaRepairs {
       .map(({ segment, range }) => `${segment.file.path}, ${describeDamage(range)}`);
     if (damage.length > places.length) places.push(`and ${damage.length - places.length} more`);
     let remedy = 'It is fetching them from another replica.';
+    let onlyCopy: AffectedRecords['onlyCopy'];
     if (!log.hasPeers || log.missing.hasRepairFailed) {
       const why = log.hasPeers ? obstacles.join(', ') : 'the partition has no other replica';
       remedy =
         `Readers get an error at these offsets, because ${why || 'the repair has failed'}. ` +
         'See "Damaged files" in docs/operating/durability.md.';
+      const { startOffset: firstOffset, endOffset } = damage[0]!.range;
+      if (log.hasPeers && why && isOnlyCopy && firstOffset < endOffset && endOffset < Infinity)
+        onlyCopy = { logDirectory: log.logDirectory.path, firstOffset };
     }
     const { topic, partitionIndex } = partition;
     const sentence =
@@ -406,7 +415,7 @@ export class ReplicaRepairs {
       `in ${places.join('; ')}. ${remedy}`;
     const { startOffset, endOffset } = damage.at(-1)!.range;
     const lastOffset = endOffset === Infinity ? startOffset : endOffset - 1;
-    const records = { partition: `${topic}-${partitionIndex}`, lastOffset };
+    const records = { partition: `${topic}-${partitionIndex}`, lastOffset, onlyCopy };
     this.node.findings.raise(
       subjectOf(partition),
       { cause: 'recordsDamaged', sentence, topic, records },

@@ -100,6 +100,8 @@ describe('a repair', () => {
         /offsets 0 to 1 .* broker 2 has no good copy, broker 3 has no good copy/,
       ),
     );
+    const [finding] = cluster.node(1).sim.broker.findings.values();
+    expect(finding!.records!.onlyCopy).toEqual({ logDirectory: '/data', firstOffset: 0 });
     cluster.stopCleanly(1);
     repairFiles(cluster.disk(1), '/data');
     cluster.restart(1);
