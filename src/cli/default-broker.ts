@@ -5,6 +5,7 @@ import {
   type BrokerEntry,
   readBrokerEntries,
   readCrashedEntries,
+  readEntries,
 } from '../start/project/broker-entries.ts';
 import { ofNearestDirectory } from '../start/project/project-directories.ts';
 
@@ -22,7 +23,8 @@ let addressOption = '-b';
 export function surveyProject(option = '-b'): void {
   addressOption = option;
   const entries = readBrokerEntries();
-  ofProject = ofNearestDirectory(entries).map(withBoundAddress);
+  // A crashed broker still hides the brokers of the directories above its own.
+  ofProject = ofNearestDirectory(entries, readEntries()).map(withBoundAddress);
   const livePids = entries.map(({ pid }) => pid);
   if (ofProject.length > 0) restartCommand = null;
   else if (findCrashed(livePids, undefined).length > 0) restartCommand = 'restart';

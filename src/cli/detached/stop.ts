@@ -14,12 +14,13 @@ import { printLine, printNote } from '../output.ts';
  */
 export function stopDetached(port: number | undefined, isAll: boolean): Promise<void> {
   return withSurvey(printNote, async ({ running, crashed, silent }) => {
+    // The choice comes first, because a crashed broker's entry hides the brokers of the directories above.
+    const chosen = isAll ? running : select(running, port);
     if (port === undefined) for (const pid of crashed) forget(pid);
     const livePids = [...running.map(({ status }) => status.pid), ...silent];
     // The crashed brokers of other projects can still be restarted.
     for (const { status } of findCrashed(livePids, port)) forgetLastStart(status.pid);
     if (port === undefined) for (const { pid } of readCrashedEntries()) removeBrokerEntry(pid);
-    const chosen = isAll ? running : select(running, port);
     for (const result of await Promise.allSettled(chosen.map((it) => stopOne(it, printLine)))) {
       if (result.status === 'rejected') throw result.reason;
     }

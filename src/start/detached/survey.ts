@@ -5,7 +5,7 @@ import { createInterface, type Interface } from 'node:readline';
 import { UserError } from '../../base/user-error.ts';
 import { waitAtMost } from '../../platform/timers.ts';
 import { bootstrapServersOf } from '../addresses.ts';
-import { readBrokerEntries } from '../project/broker-entries.ts';
+import { readEntries } from '../project/broker-entries.ts';
 import { ofNearestDirectory } from '../project/project-directories.ts';
 import {
   type DetachedStatus,
@@ -59,9 +59,9 @@ export async function withSurvey(
 /** Returns the broker on `port`, or without a port the brokers of this project. */
 export function select(running: readonly Running[], port: number | undefined): Running[] {
   if (port !== undefined) return running.filter(({ status }) => portsOf(status).includes(port));
-  // A suspended or foreground broker also hides the brokers of the directories above its own.
+  // A suspended, crashed or foreground broker also hides the brokers of the directories above its own.
   const statuses = running.map((it) => it.status);
-  const chosen = ofNearestDirectory(statuses, [...statuses, ...readBrokerEntries()]);
+  const chosen = ofNearestDirectory(statuses, [...statuses, ...readEntries()]);
   return running.filter(({ status }) => chosen.includes(status));
 }
 

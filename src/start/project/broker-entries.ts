@@ -78,8 +78,8 @@ export function readCrashedEntries(): BrokerEntry[] {
   return ofNearestDirectory(readEntries()).filter((it) => !isRunning(it));
 }
 
-/** Removes the entries of the crashed brokers whose directories are gone. */
-function readEntries(): BrokerEntry[] {
+/** Returns the entries of running and crashed brokers. It removes those of crashed brokers whose directories are gone. */
+export function readEntries(): BrokerEntry[] {
   const directory = privatePath('brokers');
   if (!isPrivate(directory)) return [];
   return readdirSync(directory).flatMap((name) => {

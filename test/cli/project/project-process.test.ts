@@ -300,6 +300,24 @@ it(
   PATIENT.timeout,
 );
 
+it(
+  "after a broker's crash, neither a client command nor stop turns to the broker of a directory above",
+  async () => {
+    await detach('--port 0 --memory');
+    const args = ['start', '--memory', `--port=${await freePort()}`];
+    const broker = new Odradek(args, { cwd: subfolder, env: environment() });
+    await broker.serving();
+    await broker.kill();
+    expect(await odradek('topics create ours')).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('was killed: run odradek start or'),
+    });
+    expect((await odradek('stop')).stdout).toBe('');
+    expect(await odradek('topics list')).toMatchObject({ code: 0, stdout: 'no topics\n' });
+  },
+  PATIENT.timeout,
+);
+
 it('the built command aligns a table with wide characters', async () => {
   await detach('--port 0 --memory');
   const added = await odradek('quotas alter client-id=注文 --set producer_byte_rate=1000');
