@@ -226,5 +226,5 @@ it('the admin server starts beside such listeners, and serves no records', async
 
 it('fails startup if there is no plaintext listener either', async () => {
   const config = { ...twoListeners('SSL', 'SSL'), ...MUTUAL_TLS };
-  await expect(startAllServices(config)).rejects.toThrow('needs --user or a plaintext listener');
+  await expect(startAllServices(config)).rejects.toThrow('process needs a plaintext listener');
 });

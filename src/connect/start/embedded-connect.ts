@@ -55,7 +55,7 @@ export async function startEmbeddedConnect(
   const own = ownConnection(broker, clientListener, login);
   if (own === null) {
     throw new UserError(
-      "Connect in the broker's process needs --user or a plaintext listener: otherwise run odradek connect --command-config FILE",
+      "Connect in the broker's process needs a plaintext listener: otherwise run odradek connect --command-config FILE",
     );
   }
   if (own.listener.securityProtocol === 'SASL_SSL' && local === null && !isLoopback(host)) {

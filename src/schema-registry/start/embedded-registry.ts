@@ -56,7 +56,7 @@ export async function startEmbeddedRegistry(
   );
   if (store === null) {
     throw new UserError(
-      "the schema registry in the broker's process needs --user or a plaintext listener to reach _schemas: " +
+      "the schema registry in the broker's process needs a plaintext listener to reach _schemas: " +
         'otherwise run odradek schema-registry --command-config FILE',
     );
   }
