@@ -74,9 +74,9 @@ export type ReadOptions<Value = unknown> = WaitOptions & {
   /**
    * Decodes each value that is not null, and may return a promise. Pass `String` to read all values as text.
    *
-   * By default, JSON objects and arrays are parsed, other UTF-8 text becomes a string, and binary data a `Buffer`. No
-   * number is rounded: an integer outside the safe range becomes a `bigint`, and a decimal with more digits than a
-   * double holds becomes a string.
+   * By default, JSON objects and arrays are parsed, other UTF-8 text becomes a string, and binary data a `Buffer`. An
+   * integer outside the safe range becomes a `bigint`, unless it is above 2^64 and a double prints its digits, such as
+   * `1e20`. A decimal with more digits than a double holds becomes a string.
    */
   decode?(bytes: Uint8Array): Value | PromiseLike<Value>;
 };
