@@ -12,6 +12,7 @@ vi.mock('../../../src/containers/image/runtime/local-broker.ts');
 // Without an address, `rpk` would prefer a broker that another test has started in this directory.
 vi.mock('../../../src/start/project/broker-entries.ts', () => ({
   readBrokerEntries: () => [],
+  readEntries: () => [],
   readCrashedEntries: () => [],
 }));
 vi.mock('../../../src/platform/net/listen.ts', { spy: true });
