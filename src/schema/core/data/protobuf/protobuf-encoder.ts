@@ -236,7 +236,7 @@ export class ProtobufEncoder {
     if (index !== NONE) return numbers[index]!;
     const number = kind === Kind.NUMBER ? Number(this.integerOf(plan, token)) : null;
     if (number !== null && (type.open || labels.has(number))) return number;
-    throw this.mismatch(`one of ${type.values.map(({ name }) => name).join(', ')}`, token);
+    throw this.mismatch(`one of ${[...new Set(names.texts)].join(', ')}`, token);
   }
 
   private floatOf({ bits }: ValuePlan, token: Token): number {

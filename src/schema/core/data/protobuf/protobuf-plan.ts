@@ -186,7 +186,8 @@ function fieldPlanOf(
 function enumPlanOf(type: DescEnum): EnumPlan {
   const known = enumPlans.get(type);
   if (known !== undefined) return known;
-  const { values } = type;
+  // A stored schema may have lost the number of a value (`legacy-text.ts`).
+  const values = type.values.filter(({ number }) => !Number.isNaN(number));
   const plan = {
     type,
     names: new Names([...values.map((it) => it.name), ...values.map((it) => it.jsonName)]),
