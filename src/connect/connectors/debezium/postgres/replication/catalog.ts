@@ -3,10 +3,12 @@ import type { PostgresConnection } from '../../../sql/postgres-connection.ts';
 import type { ColumnDefinition, PgType, TableDefinition } from '../events/table-definition.ts';
 import type { Relation } from './pgoutput.ts';
 
-export type ListedTable = Pick<Relation, 'id' | 'schema' | 'name'>;
+export type ListedTable = Pick<Relation, 'id' | 'schema' | 'name'> & {
+  readonly isPartitioned: boolean;
+};
 
 const TABLES = `
-  SELECT c.oid, nspname, relname FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+  SELECT c.oid, nspname, relname, relkind FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
   WHERE relkind IN ('r', 'p') AND nspname !~ '^pg_' AND nspname <> 'information_schema' AND relname <> 'spatial_ref_sys'
   ORDER BY nspname COLLATE "C", relname COLLATE "C"`;
 
@@ -74,10 +76,11 @@ export class Catalog {
   }
 
   async tables(): Promise<ListedTable[]> {
-    return (await this.connection.rows(TABLES)).map(([id, schema, name]) => ({
+    return (await this.connection.rows(TABLES)).map(([id, schema, name, kind]) => ({
       id: Number(id),
       schema: schema!,
       name: name!,
+      isPartitioned: kind === 'p',
     }));
   }
 
