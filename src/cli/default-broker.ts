@@ -66,6 +66,11 @@ export function isBrokerAmbiguous(): boolean {
   return ofProject.length > 1 && !ofProject.some(hasDefaultPort);
 }
 
+/** Returns whether `findProjectBroker` would fail. */
+export function isBrokerUnclear(): boolean {
+  return restartCommand !== null || isBrokerAmbiguous();
+}
+
 /**
  * Returns the project's broker, or undefined if it has none.
  *

@@ -5,7 +5,7 @@ import { readLocalBroker } from '../../containers/image/runtime/local-broker.ts'
 import { rpkWord } from '../../containers/shell/tool-syntax.ts';
 import { collect } from '../client-command.ts';
 import { findBootstrapServers } from '../client-options.ts';
-import { findProjectBroker, isBrokerAmbiguous, surveyProject } from '../default-broker.ts';
+import { findProjectBroker, isBrokerUnclear, surveyProject } from '../default-broker.ts';
 import { connectionWords, securityOf } from './rpk-security.ts';
 import { parseRpk, RPK_COMMANDS } from './rpk-syntax.ts';
 
@@ -56,8 +56,7 @@ export async function runRpk(
   const asksAdmin = usesAdminApi && admin !== undefined;
   // The file of a container's broker outlives `start --container` on a host, so the project's broker comes first.
   const isOfProject =
-    named === undefined &&
-    ((asksAdmin && isBrokerAmbiguous()) || findProjectBroker() !== undefined);
+    named === undefined && ((asksAdmin && isBrokerUnclear()) || findProjectBroker() !== undefined);
   const local = isOfProject ? undefined : readLocalBroker()?.bootstrapServer;
   // Redpanda's tool sends these commands to the admin API. The container's own broker needs no login for them.
   const variables = usesAdminApi && named === undefined && local !== undefined ? {} : process.env;

@@ -274,7 +274,7 @@ it("a client command uses the project's broker, also beside another on 9092", as
 it(
   "after a foreground broker's crash, a client command spares the broker on 9092 until start or stop",
   async () => {
-    const other = await startBroker({ port: 0, memory: true });
+    const other = await startBroker({ port: 0, memory: true, adminPort: 0, schemaRegistry: true });
     onTestFinished(() => other.stop());
     redirects[9092] = other.listeners[0]!.port;
     const startAndEnd = async (signal: NodeJS.Signals): Promise<void> => {
@@ -291,6 +291,11 @@ it(
     await startAndEnd('SIGKILL');
     expect(await odradek('topics list', temporary)).toMatchObject(succeeded);
     expect(await odradek('topics create ours')).toMatchObject(refused);
+    for (const line of [
+      `schemas list --registry ${other.schemaRegistryUrl}`,
+      `rpk cluster health --api-urls ${other.adminUrl}`,
+    ])
+      expect(await odradek(line), line).toMatchObject(succeeded);
     expect((await odradek('stop')).code).toBe(0);
     expect(await odradek('topics create ours')).toMatchObject(succeeded);
     await startAndEnd('SIGKILL');
