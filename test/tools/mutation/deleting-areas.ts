@@ -104,7 +104,7 @@ export const DELETING_AREAS: readonly Area[] = [
     name: 'deleting-snapshots',
     folder: '.',
     sources: anyOf(
-      'testing/(snapshot-writer|api/download-snapshot|vitest/test-recording)',
+      'testing/(snapshots/snapshot-writer|api/download-snapshot|vitest/test-recording)',
       'broker/storage/saved-snapshot',
     ),
     functions: {
