@@ -39,6 +39,7 @@ export const SUITES = [
     summary: 'the container image',
     needsRelease: true,
     runsInTurn: true,
+    isLong: true,
   },
   {
     name: 'sdk',
@@ -63,13 +64,19 @@ export const SUITES = [
     main: 'test/suites/kafka/main.js',
     summary: "Apache Kafka's own integration tests",
     isExclusiveInFull: true,
+    isLong: true,
   },
   {
     name: 'streams',
     main: 'test/suites/streams/main.js',
     summary: 'Streams applications while processes are killed',
   },
-  { name: 'deploy', main: 'test/suites/deploy/main.js', summary: 'the files in config/deploy' },
+  {
+    name: 'deploy',
+    main: 'test/suites/deploy/main.js',
+    summary: 'the files in config/deploy',
+    isLong: true,
+  },
   {
     name: 'testcontainers',
     main: 'test/suites/testcontainers/main.js',
