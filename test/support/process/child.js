@@ -3,9 +3,11 @@
  * JavaScript, because the suites run it on Node 20 and under Wine.
  */
 import { spawn } from 'node:child_process';
-import { closeSync, fstatSync, openSync, readFileSync } from 'node:fs';
-import { basename } from 'node:path';
+import { closeSync, fstatSync, openSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { root } from '../run.js';
 import { until } from '../until.js';
 
 /** The default timeout only catches hangs. */
@@ -30,11 +32,13 @@ export class Child {
   #text = '';
   #log = null;
   #isGroup;
+  #isInRepository;
 
   constructor(command, args, { name, onLine, logFile, endEvent = 'close', ...options } = {}) {
     this.name = name ?? basename(command);
     this.killSignal = options.killSignal ?? 'SIGKILL';
     this.#isGroup = options.detached === true && process.platform !== 'win32';
+    this.#isInRepository = String(options.cwd ?? process.cwd()).startsWith(join(root, '.'));
     if (logFile === undefined) this.child = spawn(command, args, options);
     else {
       const file = openSync(logFile, 'a');
@@ -54,6 +58,7 @@ export class Child {
     this.ended = new Promise((resolve) => {
       const end = (code, signal) => {
         running.delete(this);
+        this.#forgetBroker();
         this.exitCode ??= code ?? signal;
         resolve(this.exitCode);
       };
@@ -107,6 +112,7 @@ export class Child {
 
   signal(signal) {
     if (!this.isRunning || this.pid === undefined) return;
+    if (signal === 'SIGKILL') this.#forgetBroker();
     // See signal-bridge.cjs. The callback takes the error of a process that has just exited.
     if (this.child.connected && signal !== 'SIGKILL') this.child.send({ signal }, () => {});
     else if (this.#isGroup) signalGroup(this.pid, signal);
@@ -122,6 +128,13 @@ export class Child {
   kill() {
     this.signal('SIGKILL');
     return this.ended;
+  }
+
+  /** A broker that has crashed in the repository would stop the client commands that other tests run there. */
+  #forgetBroker() {
+    if (!this.#isInRepository) return;
+    const directory = ['odradek-brokers', process.getuid?.() ?? []].flat().join('-');
+    rmSync(join(tmpdir(), directory, `${this.pid}.json`), { force: true });
   }
 }
 
