@@ -51,7 +51,7 @@ export const PLAN = {
   recording: { seconds: [0, 8] },
   snapshots: { seconds: [0, 4] },
   beside: { seconds: [0, 13] },
-  features: { seconds: [60, 90], rounds: PUBLISHED_ROUNDS },
+  features: { seconds: [150, 180], rounds: PUBLISHED_ROUNDS },
   client: { seconds: [10, 40] },
   sql: { seconds: [10, 14] },
   console: { seconds: [5, 15] },

@@ -250,6 +250,32 @@ const REASONS = [
       'There is no hot spot. The thread is reused, but each broker gets a new registry, which is an ordinary Kafka client: it creates ' +
       '`_schemas`, and wins an election, for which the broker creates the 50 partitions of `__consumer_offsets`. A test with a consumer needs those anyway.',
   },
+  {
+    bench: 'features',
+    row: /^command line: (?:produce|consume) --schema/,
+    reason:
+      'In a profile of `consume`, the codec is about a quarter of the time. Each record also costs two Buffers and a copy of its fields, and ' +
+      "the command loads the registry's client and compiles the schema and the codec once, which weighs most on the small input.",
+  },
+  {
+    bench: 'features',
+    row: /^command line: sql --schema/,
+    reason:
+      "Each record is decoded to JSON, and then takes the baseline's path. The decoding has the costs of `consume --schema`.",
+  },
+  {
+    bench: 'features',
+    row: /--time-zone/,
+    reason:
+      "The command reads the file three times and encodes each row twice, so that it knows the dates' format and checks every row before " +
+      'it produces one. Python reads it once, and neither encodes Avro nor produces.',
+  },
+  {
+    bench: 'features',
+    row: /waiting for records/,
+    reason:
+      'The figure includes the host process, and its distance from the goal is within the spread of the rounds.',
+  },
 ];
 
 /** Returns the explanation of a row, with links relative to `folder`, or undefined if there is none. */

@@ -54,7 +54,7 @@ export async function run(bench) {
   }
   report.note("A command's time includes its startup, and not the broker's work.");
   report.note(
-    'In sliding windows, each record updates seven windows, and each update goes to a changelog.',
+    'In sliding windows, each record of the larger input updates seven windows, and each update goes to a changelog. The smaller input has only two records for each key.',
   );
   return report;
 }
