@@ -5,6 +5,7 @@
 import { posix } from 'node:path';
 import type * as Bash from 'unbash';
 import { forEachChild, parse } from 'unbash';
+import { orElse } from '../../base/or-else.ts';
 import type { ComposeService } from './file/service.ts';
 import { MountedFiles } from './mounted-files.ts';
 import { mountedScripts } from './script-text.ts';
@@ -148,12 +149,9 @@ class ScriptReader {
   }
 
   private textOf(path: string): string {
-    try {
-      return this.documents.get(path) ?? (this.files.has(path) ? this.files.readText(path) : '');
-    } catch {
-      // A file that is too large or cannot be read counts as an unknown program.
-      return '';
-    }
+    // A file that is too large or cannot be read counts as an unknown program.
+    const read = (): string => (this.files.has(path) ? this.files.readText(path) : '');
+    return this.documents.get(path) ?? orElse(read, '');
   }
 
   private visit(node: Bash.SyntaxNode): void {

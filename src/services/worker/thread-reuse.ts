@@ -37,7 +37,10 @@ export function reuseServiceThreads(owner: object, idleMsMax: number = Infinity)
   owners.set(owner, idleMsMax);
 }
 
-/** Reuses threads for the test library. Jest loads that anew for each test file, so an idle thread must end by itself. */
+/**
+ * Reuses service threads between test brokers. Jest loads the test library again for each test file, so an idle thread ends
+ * after a timeout.
+ */
 export function reuseThreadsOfTests(): void {
   reuseServiceThreads(reuseThreadsOfTests, 5000);
 }

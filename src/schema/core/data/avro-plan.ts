@@ -21,7 +21,7 @@ export class AvroPlan {
   readonly fields: readonly AvroField[];
   /** The names of the fields, symbols or branches. */
   readonly names: Names;
-  /** Those names as JSON. A field's or branch's name is followed by a colon. */
+  /** Each of `names` as a JSON string. For a field or a union branch, a colon follows the string. */
   readonly labels: readonly Buffer[];
   /** The index of a union's only branch that is not null, or -1. */
   readonly soleIndex: number;
