@@ -15,6 +15,7 @@ it.each([
   ['orders-vaule', 'orders-value'],
   ['shop.paymnets.v2', 'shop.payments.v2'],
   ['order-craeted', 'order-created'],
+  ['order-creatd', 'order-created'],
   ['order-shiped', 'order-shipped'],
   ['ordres.DLT', 'orders.DLT'],
 ])('takes %s for a misspelling of %s', (name, meant) => {
@@ -36,6 +37,8 @@ it.each([
   ['invalid-orders', 'valid-orders'],
   ['async-jobs', 'sync-jobs'],
   ['mail-sent', 'mail-send'],
+  ['order-created', 'order-create'],
+  ['UserUpdate', 'UserUpdated'],
   ['order-packed', 'order-picked'],
   ['orders-parked', 'orders-packed'],
   ['orders-3fa9c1', 'orders-3fa9d1'],

@@ -46,6 +46,8 @@ function isOneTypo(first: string, second: string): boolean {
   if (short === swapped) return true;
   // Another first letter makes another word, as in `sync` and `async`.
   if (at === 0) return false;
+  // A command and its event are two names: `create` and `created`.
+  if (short.endsWith('e') && long === `${short}d`) return false;
   if (short.length < long.length) return short.slice(at) === long.slice(at + 1);
   // So does another last letter, or a letter of a short word: `topica` and `topicb`, `bids` and `buds`.
   // Events have such names too: `picked`, `packed` and `parked`.
