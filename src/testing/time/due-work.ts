@@ -8,8 +8,17 @@ export type DueWork = { readonly text: string; readonly progress: number };
 /** Returns a function that finds one kind of unfinished work. Work that clients cause after this call does not count. */
 export type WatchWork = (broker: Broker) => () => DueWork | null;
 
-/** In this order, because an open transaction holds back compaction, and only a closed segment is uploaded. */
-export const WATCHES: readonly WatchWork[] = [watchCoordinators, watchAborts, watchLogs, watchTier];
+/**
+ * In this order, because retention stops at the high watermark, an open transaction holds back compaction, and only a closed
+ * segment is uploaded.
+ */
+export const WATCHES: readonly WatchWork[] = [
+  watchNewLeaders,
+  watchCoordinators,
+  watchAborts,
+  watchLogs,
+  watchTier,
+];
 
 /** A broker that is down does no work, so its partitions and its groups first need their new leaders. */
 export function watchFailover(findDownIds: () => readonly number[]): WatchWork {
@@ -22,6 +31,19 @@ export function watchFailover(findDownIds: () => readonly number[]): WatchWork {
       if (index < 0) continue;
       const text = `broker ${partitions[index]!.leader} is down, and no controller has moved ${name}-${index}`;
       // An active controller fences the broker when its session expires.
+      return { text, progress: broker.quorum.hasLiveLeader ? broker.nowMs : 0 };
+    }
+    return null;
+  };
+}
+
+/** A new leader learns from its followers' fetches which records its predecessor has committed. */
+function watchNewLeaders(broker: Broker): () => DueWork | null {
+  return () => {
+    for (const it of broker.partitions.values()) {
+      if (it.leader === null || !it.isHighWatermarkBelowEpochStart || it.isUnderMinIsr) continue;
+      const text = `the new leader of ${it.topic}-${it.partitionIndex} waits for its followers`;
+      // An active controller removes a follower that does not fetch from the ISR.
       return { text, progress: broker.quorum.hasLiveLeader ? broker.nowMs : 0 };
     }
     return null;

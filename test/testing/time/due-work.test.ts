@@ -94,6 +94,16 @@ it('waits for the successors of a coordinator and a leader that have just been k
   expect(await kafka.records('week')).toEqual([]);
 });
 
+it('deletes the records that a new leader has inherited above its high watermark', async () => {
+  const records = [0, 1, 2].map((partition) => ({ partition, value: 'old' }));
+  const topics = { week: { partitions: 3, records } };
+  await using kafka = await startTestCluster({ topics, timeoutMs });
+  await kafka.produce('week', records);
+  await kafka.brokers[1]!.stop();
+  await kafka.time.advance('8d');
+  expect(await kafka.records('week')).toEqual([]);
+});
+
 it('fails if a cluster cannot replace a leader', async () => {
   await using kafka = await startTestCluster({ topics: { week: { partitions: 3 } } });
   await Promise.all(kafka.brokers.slice(1).map((it) => it.kill()));
