@@ -1,7 +1,12 @@
-/** Keeps the last abort of each transactional id, with the error that has led to it. */
+/** Keeps the last abort of each transactional id that an error has led to, and a later one without an error. */
 import { RecentItems } from '../../../base/collections/recent-items.ts';
 import { ApiKey } from '../../../protocol/api-keys.ts';
-import type { ErrorEvent, SuccessEvent, TransactionEndEvent } from './client-events.ts';
+import {
+  type ErrorEvent,
+  keyOf,
+  type SuccessEvent,
+  type TransactionEndEvent,
+} from './client-events.ts';
 import { isFollowUp, type LastErrors } from './last-errors.ts';
 
 const IDS_MAX = 200;
@@ -36,26 +41,29 @@ export class AbortedTransactions {
 
   onEnd(end: TransactionEndEvent): void {
     const { transactionalId: id, topics } = end;
-    const [own, earlier] = [this.errors.find(id), this.aborts.find(id)];
+    const [failedKey, plainKey] = [keyOf(id, 'failed'), keyOf(id, 'plain')];
+    const [own, earlier] = [this.errors.find(id), this.aborts.find(failedKey)];
     this.errors.delete(id);
     if (end.isCommit) {
-      if (earlier !== undefined) this.onCommit(earlier, topics);
+      for (const key of [failedKey, plainKey]) this.onCommit(key, topics);
       return;
     }
     const sinceMs = end.startedAtMs - BEFORE_START_MS;
     // A Metadata request names no transactional id.
-    const found = own && own.wallMs >= sinceMs ? own : this.lastErrors.findLookup(end, sinceMs);
-    const error = found ?? earlier?.error ?? null;
-    if (error === null && topics.length === 0) return;
+    const error = own && own.wallMs >= sinceMs ? own : this.lastErrors.findLookup(end, sinceMs);
+    if (error === undefined) {
+      if (topics.length > 0) this.aborts.put(plainKey, { ...end, error: null });
+      return;
+    }
     // The topic of a refused offset is an input.
-    const refused = error?.apiKey === ApiKey.TxnOffsetCommit ? null : error?.topic;
+    const refused = error.apiKey === ApiKey.TxnOffsetCommit ? null : error.topic;
     // The error that has aborted an output can abort its dead letter too.
-    const before =
-      error !== null && earlier?.error?.errorCode === error.errorCode ? earlier.topics : [];
+    const before = earlier?.error?.errorCode === error.errorCode ? earlier.topics : [];
     const affected = refused
       ? [refused]
       : [...new Set([...before, ...topics])].slice(0, TOPICS_MAX);
-    this.aborts.put(id, { ...end, error, topics: affected });
+    this.aborts.delete(plainKey);
+    this.aborts.put(failedKey, { ...end, error, topics: affected });
   }
 
   clear(): void {
@@ -68,9 +76,11 @@ export class AbortedTransactions {
   }
 
   /** A commit to other topics, such as that of a dead letter, does not make up for an abort. */
-  private onCommit(abort: Abort, committed: readonly string[]): void {
+  private onCommit(key: string, committed: readonly string[]): void {
+    const abort = this.aborts.find(key);
+    if (abort === undefined) return;
     const topics = abort.topics.filter((it) => !committed.includes(it));
-    if (topics.length === 0) this.aborts.delete(abort.transactionalId);
-    else this.aborts.put(abort.transactionalId, { ...abort, topics });
+    if (topics.length === 0) this.aborts.delete(key);
+    else this.aborts.put(key, { ...abort, topics });
   }
 }

@@ -1,6 +1,6 @@
 /** Reports the errors in responses, and the successes that may show a client to have recovered from one. */
 import { ApiKey } from '../../../protocol/api-keys.ts';
-import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { ErrorCode, isRetriable } from '../../../protocol/error-codes.ts';
 import { hasTrait } from '../../../protocol/libraries/known-clients.ts';
 import { type ClientEventListener, keyOf } from '../../core/hints/client-events.ts';
 import { isHandledError, isIgnoredApi } from '../../core/hints/last-errors.ts';
@@ -51,7 +51,9 @@ export class Outcomes {
   private onError(from: WatchedConnection, apiKey: number, error: LocatedError): void {
     const key = keyOf(apiKey, error.errorCode, this.topicOf(error) ?? '');
     const { nowMs } = this.node;
-    if (from.lastError?.key === key && nowMs - from.lastError.atMs < SAME_ERROR_MS) return;
+    const isRepeated = from.lastError?.key === key && nowMs - from.lastError.atMs < SAME_ERROR_MS;
+    // An error that ends a transaction is no retry, and the abort that follows needs it.
+    if (isRepeated && (from.transactionalId === undefined || isRetriable(error.errorCode))) return;
     this.errorCount++;
     from.lastError = { key, atMs: nowMs };
     if (from.failingSince?.key !== key) from.failingSince = from.lastError;

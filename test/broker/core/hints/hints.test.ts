@@ -330,6 +330,25 @@ it('names the missing topic, and not the refused abort of a transaction that has
   expect(causes).toEqual([expect.stringMatching(/^client shop requested topic invoice, /)]);
 });
 
+it('does not explain an abort with the error of an earlier one', () => {
+  const aborts = new AbortedTransactions(new LastErrors());
+  const id = { transactionalId: 'billing-tx' };
+  const end = (topic: string, isCommit: boolean) => {
+    const fields = { ...id, isCommit, topics: [topic], startedAtMs: 0, wallMs: 0 };
+    aborts.onEnd({ kind: 'transactionEnd', ...from('coordinator'), ...fields });
+    return aborts.list().map(({ topics, error }) => [topics, error?.errorCode]);
+  };
+  const [error] = refused('invoices', ApiKey.Produce, ErrorCode.MESSAGE_TOO_LARGE, 0);
+  aborts.onError({ ...(error as ErrorEvent), ...id });
+  end('invoices', false);
+  expect(end('receipts', false)).toEqual([
+    [['invoices'], ErrorCode.MESSAGE_TOO_LARGE],
+    [['receipts'], undefined],
+  ]);
+  expect(end('invoices', true)).toEqual([[['receipts'], undefined]]);
+  expect(end('receipts', true)).toEqual([]);
+});
+
 it("keeps the topic of an abort when the same error also aborts the record's dead letter", () => {
   const aborts = new AbortedTransactions(new LastErrors());
   const id = { transactionalId: 'billing-tx' };
