@@ -5,6 +5,7 @@ import type { Credentials } from '../../http/basic-authentication.ts';
 import { ApiError, hasCode } from '../api/api-error.ts';
 import type { QueryOf, ResultOf, Route } from '../api/routes.ts';
 import { type Call, TestingClient } from '../api/testing-client.ts';
+import { findLoss } from '../topics/json-loss.ts';
 import { WaitError, type WaitOptions } from '../wait.ts';
 
 export class BrokerApi extends TestingClient {
@@ -48,13 +49,11 @@ export class BrokerApi extends TestingClient {
 }
 
 /** A replacer that throws for what JSON would silently omit, or turn into `null` or `{}`. */
-export function refuseLoss(name: string, value: unknown): unknown {
-  const { isMap, isSet, isPromise, isAnyArrayBuffer, isArrayBufferView } = types;
-  const isLost =
-    ['function', 'symbol'].includes(typeof value) ||
-    (typeof value === 'number' && !Number.isFinite(value)) ||
-    [isMap, isSet, isPromise, isAnyArrayBuffer, isArrayBufferView].some((is) => is(value));
-  if (!isLost) return typeof value === 'bigint' ? null : value;
-  const what = typeof value === 'number' ? value : (value as object).constructor.name;
-  throw new TypeError(`a hosted broker receives JSON, which has no ${what} (in ${name})`);
+export function refuseLoss(this: Record<string, unknown>, name: string, value: unknown): unknown {
+  const isLost = ['function', 'symbol'].includes(typeof value) || types.isArrayBufferView(value);
+  const loss = isLost
+    ? `JSON has no ${(value as object).constructor.name}`
+    : findLoss(this[name], value);
+  if (loss === null) return typeof value === 'bigint' ? null : value;
+  throw new TypeError(`cannot send ${name} to a hosted broker: ${loss}`);
 }

@@ -11,6 +11,7 @@ import { hasImpossibleDate, parseIsoInstant } from '../../base/text/iso-instant.
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import type { ProducerRecord } from '../../client/producer/producer-types.ts';
 import type { RecordHeader } from '../../protocol/records/record-cursor.ts';
+import { checkLossless } from './json-loss.ts';
 import type {
   HeaderValue,
   NewRecord,
@@ -117,27 +118,15 @@ function valueBytes(value: unknown): Buffer | null {
   return bytesOf('value', value, 'an object, text');
 }
 
-/**
- * Returns advice for an error message if the value is a Map, Set or Promise, which `JSON.stringify` would turn into
- * `{}`. Returns null for any other value.
- */
-function adviceFor(value: object): string | null {
-  if ('toJSON' in value) return null;
-  if (types.isMap(value)) return 'instead of a Map, pass Object.fromEntries(map) or [...map]';
-  if (types.isSet(value)) return 'instead of a Set, pass [...set]';
-  return types.isPromise(value) ? 'await the Promise first' : null;
-}
-
 function jsonOf(value: object): string {
   // Reject other binary types: JSON would turn them into `{}`, or into an object with numeric keys.
   if (types.isAnyArrayBuffer(value) || ArrayBuffer.isView(value)) {
     throw new TypeError('the bytes of a record must be a Buffer or another Uint8Array');
   }
-  const advice = adviceFor(value);
-  if (advice !== null)
-    throw new TypeError(`the value of a record cannot be written as JSON: ${advice}`);
   try {
-    return stringifyExactly(value);
+    const json = stringifyExactly(value);
+    if (!(value instanceof JsonText)) checkLossless(value, json);
+    return json;
   } catch (error) {
     const { message } = error as Error;
     throw new TypeError(`the value of a record cannot be written as JSON: ${message}`);

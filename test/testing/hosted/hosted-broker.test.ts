@@ -50,6 +50,7 @@ it('a hosted broker stores and returns the same records as one in the process', 
   for (const value of [
     new Map([[1, 2]]),
     { total: Number.NaN },
+    { at: new Date(Number.NaN) },
     new Int32Array(1),
     new Date(0),
     new Date(Number.NaN),
