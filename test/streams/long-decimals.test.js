@@ -130,6 +130,22 @@ describe('a long decimal', () => {
     await expect(outputOf(steps, source, inCents)).rejects.toThrow(REFUSAL);
   });
 
+  it('follows onError if a schema returns its error as a promise, as Zod does', async () => {
+    const validate = (order) => {
+      try {
+        return { value: order.amount * 100 };
+      } catch (error) {
+        return Promise.reject(error);
+      }
+    };
+    const schema = { '~standard': { validate } };
+    const app = streams('decimals', { onError: 'skip' });
+    app.stream(topic('in', { value: json(schema) })).to(topic('out', { value: json() }));
+    const test = app.test();
+    await test.send(topic('in', { value: text }), [{ value: ORDER }]);
+    expect(test.skipped.map(({ message }) => message)).toEqual([expect.stringContaining(REFUSAL)]);
+  });
+
   it('keeps its digits with a JSON Schema of a registry', async () => {
     const registry = schemaRegistry({ url: 'mock://long-decimals' });
     const options = { type: 'JSON', schema: { type: 'object' } };

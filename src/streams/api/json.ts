@@ -13,7 +13,7 @@ import { isObject } from '../../base/json/is-object.ts';
 import { utf8Bytes, utf8Text } from '../core/byte-string.ts';
 import type { Codec, InternalCodec } from '../core/codec.ts';
 import { StreamsError, TopologyError } from '../core/errors.ts';
-import { atBounds, unlessGuarded } from '../core/long-decimals.ts';
+import { atBounds, requireReadable, unlessGuarded } from '../core/long-decimals.ts';
 import { Options } from '../dsl/check-options.ts';
 import { guardingDecimals, keepingDecimals, type Parse } from './json-decimals.ts';
 import {
@@ -159,7 +159,17 @@ function validatingCodec(
     );
   };
   const check = (value: unknown): unknown => validate(schema, value);
-  const checkGuarded = (value: unknown): unknown => atBounds(value, check, () => check(value));
+  const checkDigits = (value: unknown): unknown => {
+    try {
+      return check(value);
+    } catch (error) {
+      // Zod turns the error of a guard into a promise, which would stop the instance.
+      if (error instanceof StreamsError) requireReadable(value);
+      throw error;
+    }
+  };
+  const checkGuarded = (value: unknown): unknown =>
+    atBounds(value, check, () => checkDigits(value));
   const { decode } = jsonCodec(writeOutput, (source) =>
     unlessGuarded(input(source), check, checkGuarded),
   );
@@ -181,6 +191,8 @@ function defined(source: string | undefined, value: unknown): string {
 function validate<T>(schema: StandardSchema<T>, value: unknown): T {
   const result = schema['~standard'].validate(value);
   if ('then' in result) {
+    // An unhandled rejection would end the process.
+    result.then(undefined, () => {});
     throw new StreamsError('json() needs a synchronous schema, but this one returned a promise');
   }
   if (result.issues === undefined) return result.value;

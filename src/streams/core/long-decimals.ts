@@ -75,6 +75,11 @@ export function mapDecimals(
   return Array.isArray(value) ? Object.assign(new Array(value.length), members) : members;
 }
 
+/** Throws the `RoundingError` of the first guard in a value that cannot be read. */
+export function requireReadable(value: unknown): void {
+  mapDecimals(value, readDecimal);
+}
+
 /**
  * Returns the result of a function that only judges a value, such as a predicate or a schema. It is called with a number
  * just below each guarded decimal, and with one just above. If the results agree, the missing digits do not matter.
