@@ -65,8 +65,7 @@ const NODE_SETTING =
   /^(?:data_directory|node_id|seed_servers|admin|rpc_server|kafka_api(?:_tls)?|advertised_\w+)$/;
 
 /** Matches a `--set` that turns on TLS, authentication or authorization, also within a table or a list. */
-const ENABLES_SECURITY =
-  /(?:sasl|auth|(?<!disable_)tls).*(?:true|\b(?:y|yes|on)\b|sasl|basic|mtls)/is;
+const ENABLES_SECURITY = /(?:sasl|auth|tls).*(?:true|\b(?:y|yes|on)\b|sasl|basic|mtls)/is;
 
 /**
  * Returns the options for the arguments of `rpk redpanda start`. Only a caller that protects the HTTP ports as
@@ -311,7 +310,8 @@ function refuseUnsupported(config: Table, cluster: Table, sets: readonly string[
   for (const key of ['kafka_enable_authorization', 'enable_sasl', 'admin_api_require_auth']) {
     if (isOn(cluster[key] ?? node[key])) throw refuse(key);
   }
-  const set = sets.find((it) => ENABLES_SECURITY.test(it));
+  // `cloud_storage_disable_tls` concerns no client. Under `odradek compose`, a broker with it keeps its own image.
+  const set = sets.find((it) => ENABLES_SECURITY.test(it.replace('disable_tls', '')));
   if (set !== undefined) throw refuse(`the security setting in --set ${set.split('=')[0]}`);
 }
 

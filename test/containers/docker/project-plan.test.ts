@@ -323,3 +323,9 @@ it('does not read a mounted binary as a script', () => {
   const files = { 'bin/run': '\0 kafka-topics --zookeeper zookeeper:2181' };
   expect(plan({ ...STACK, app }, files).outcomes['kafka']).toBe(BROKER);
 });
+
+it('a Redpanda with a local object store keeps its image, and so its records', () => {
+  const command = 'redpanda start --set redpanda.cloud_storage_disable_tls=true';
+  const { outcomes } = plan({ redpanda: { image: REDPANDA, command } });
+  expect(outcomes['redpanda']).toMatch(/^kept: .*cloud_storage_disable_tls/);
+});
