@@ -108,9 +108,10 @@ class ScriptReader {
     const own = words.filter((it) => !(isFollowed && /\s/.test(it) && script.includes(it)));
     const prefix = [...values, ...given.slice(0, given.length - words.length)];
     this.add(own, { prefix, redirects: targets, input, isFollowed });
-    this.piped = input;
-    for (const it of input === '' ? [] : [...targets.map(({ target }) => target), ...args])
-      this.documents.set(posix.resolve(this.directory, it), input);
+    const document = program === 'tee' ? input || this.piped : input;
+    this.piped = document;
+    for (const it of document === '' ? [] : [...targets.map(({ target }) => target), ...args])
+      this.documents.set(posix.resolve(this.directory, it), document);
     if (program === 'cd') this.directory = posix.resolve(this.directory, args.at(-1) ?? '.');
     const body = this.functions.get(program);
     if (body !== undefined && ++this.callCount <= CALLS_MAX) {

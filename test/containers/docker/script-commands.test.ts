@@ -50,6 +50,7 @@ it.each<[string, 'always' | 'maybe' | 'never']>([
   [`sh <<EOF\nrm -rf ${DATA}\nEOF`, 'maybe'],
   [`cat <<EOF | sh\nrm -rf ${DATA}\nEOF`, 'maybe'],
   [`cat > a.sh <<EOF\nrm -rf ${DATA}\nEOF\nsh a.sh`, 'maybe'],
+  [`cat <<EOF | tee a.sh\nrm -rf ${DATA}\nEOF\nsh a.sh`, 'maybe'],
   [`wipe() { rm -rf "$1"; }; wipe ${DATA}`, 'maybe'],
   [`(rm -rf ${DATA})`, 'maybe'],
   [`echo "$(rm -rf ${DATA})"`, 'maybe'],
