@@ -48,6 +48,15 @@ it('odradek.tier moves the segments of a new topic to a directory, through an ou
   }, 'a read from the remote tier');
 });
 
+it('a topic without configs is tiered whatever it inherits from the broker', async () => {
+  const config = { ...configOf(temporaryDirectory()), 'log.flush.interval.ms': -1 };
+  await using broker = await startBroker({ port: 0, memory: true, config });
+  const topics = (command: string) =>
+    runCommand(['topics', command, 'orders', '-b', broker.bootstrapServers]);
+  await topics('create');
+  expect(String((await topics('describe')).stdout)).toMatch(/remote\.storage\.enable\W+true/);
+});
+
 it.each([
   ['c1eb2e7-tiered', 1],
   ['d55860c-cluster-tiered', 3],

@@ -58,6 +58,11 @@ export function configResourceError(
   }
 }
 
+/** Validates the configs that the controller itself gives a new topic, but not those that the topic inherits. */
+export function addedConfigsError(config: KafkaConfig, values: Values): ApiError | null {
+  return values.size === 0 ? null : toApiError(validateTopicConfig(values, config, NO_VALUES));
+}
+
 function topicError(
   config: KafkaConfig,
   name: string,

@@ -26,7 +26,7 @@ import { type MutationQuota, takeMutations } from '../../quota/mutation-quota.ts
 import { collisionKey, hasCollisionChars, topicNameError } from '../../topic-names.ts';
 import { type ApiError, apiError, QUOTA_EXCEEDED } from '../api-error.ts';
 import { usableBrokers } from '../brokers/broker-state.ts';
-import { configResourceError } from '../configs/config-rules.ts';
+import { addedConfigsError, configResourceError } from '../configs/config-rules.ts';
 import { effectiveTopicConfigs } from '../configs/effective-config.ts';
 import type { RequestOf } from '../controller-command.ts';
 import type { ControllerContext, ControllerSoft } from '../controller-context.ts';
@@ -157,7 +157,9 @@ function createTopic(
   if (isTieredByDefault(config, name, values)) values.set('remote.storage.enable', 'true');
   // As in Apache Kafka, a topic without configs takes the broker's defaults unchecked.
   const configError =
-    values.size === 0 ? null : configResourceError(config, ConfigResourceType.TOPIC, name, values);
+    topic.configs.length === 0
+      ? addedConfigsError(config, values)
+      : configResourceError(config, ConfigResourceType.TOPIC, name, values);
   if (configError !== null) return failedResult(name, configError);
   const placement = decideReplicas(image, soft.prng, config, topic);
   if (!Array.isArray(placement)) return failedResult(name, placement as ApiError);
