@@ -4,7 +4,7 @@ import { decodeTransactionRecord } from '../../../../src/broker/core/transaction
 import { decodeBatches } from '../../../../src/protocol/records/decode-batch.ts';
 import { archivedFiles } from '../../log/golden.ts';
 
-it.each(['4edff11', '652c000', 'c30f6d4', 'c2acb79'])(
+it.each(['4edff11', '652c000', 'c30f6d4', 'c2acb79', '6defb8e'])(
   'the marker receipts that %s stored describe the transactions in its partition',
   (commit) => {
     const files = archivedFiles(`odradek-${commit}-after-kill.tar.gz`, 'data/');

@@ -197,6 +197,7 @@ const GOLDEN = [
   ['odradek-652c000-after-kill', 'odradek-652c000-records'],
   ['odradek-c30f6d4-after-kill', 'odradek-c30f6d4-records'],
   ['odradek-c2acb79-after-kill', 'odradek-c2acb79-records'],
+  ['odradek-6defb8e-after-kill', 'odradek-6defb8e-records'],
 ];
 
 export async function runGoldenSuite(context, javaProgram) {
