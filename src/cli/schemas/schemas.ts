@@ -45,8 +45,8 @@ type Schema = {
 
 /** The maximum number of schemas that a registry returns in one response. */
 const PAGE_SIZE = 1000;
-/** No line of a JSON document begins like this. */
-const PROTOBUF_LINE = /^[ \t]*(?:(?:syntax|edition) *=|message +\w)/m;
+/** No line of a JSON document begins like this, and neither does prose in an Avro schema's comment. */
+const PROTOBUF_LINE = /^[ \t]*(?:(?:syntax|edition) *= *["']|message +\w+\s*\{)/m;
 const TYPES_BY_ENDING: { readonly [ending: string]: SchemaType } = {
   avsc: 'AVRO',
   avro: 'AVRO',

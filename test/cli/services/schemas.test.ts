@@ -430,6 +430,9 @@ it('names the option that a Protobuf schema or message needs', async () => {
   );
   for (const command of ['register', 'check'])
     await expect(run(command, 'carts-value', proto)).rejects.toThrow('--type protobuf');
+  const avro = join(directory, 'note.avsc');
+  writeFileSync(avro, '/* The text of the\n   message that we send. */\n"string"');
+  expect(await run('check', 'remarks-value', avro)).toMatch(/^compatible/);
   await run('register', 'carts-value', proto, '--type', 'protobuf');
   const place = ['-b', broker.bootstrapServers, '--registry', registry.url];
   const produce = (...words: string[]) =>
