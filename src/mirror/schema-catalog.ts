@@ -102,17 +102,18 @@ export async function hasSchemasTopic(client: Client): Promise<boolean> {
   return topics[0]!.errorCode === ErrorCode.NONE;
 }
 
-/** Reads the registry's topic. The catalog is empty if the cluster has none, or the principal may not read it. */
-export async function readCatalog(client: Client): Promise<SchemaCatalog> {
+/** Reads the registry's topic. Returns null if the cluster has none, or the principal may not read it. */
+export async function readCatalog(client: Client): Promise<SchemaCatalog | null> {
   const byKey = new Map<string, unknown>();
   try {
-    if (!(await hasSchemasTopic(client))) return new SchemaCatalog([]);
+    if (!(await hasSchemasTopic(client))) return null;
     const topic = (await new Admin(client).topics.allWithLeaders([SCHEMAS_TOPIC_NAME]))[0]!;
     const { ranges } = await findRanges(client, topic, EARLIEST_TIMESTAMP, 0, () => {});
     for await (const { key, value } of new RangeReader(client, topic, ranges).records())
       byKey.set(String(key), tryParseJson(String(value)));
   } catch (error) {
-    if (!(error instanceof RefusedError)) throw error;
+    if (error instanceof RefusedError) return null;
+    throw error;
   }
   return new SchemaCatalog([...byKey.values()].filter(isVersion));
 }

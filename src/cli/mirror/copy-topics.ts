@@ -8,7 +8,12 @@ import type { Client } from '../../client/client.ts';
 import { checkTopic } from '../../mirror/check-topic.ts';
 import { copyTopic, type TopicCopy } from '../../mirror/copy-topic.ts';
 import type { MirrorJob } from '../../mirror/mirror-job.ts';
-import { hasSchemasTopic, listCatalog, readCatalog } from '../../mirror/schema-catalog.ts';
+import {
+  hasSchemasTopic,
+  listCatalog,
+  readCatalog,
+  SchemaCatalog,
+} from '../../mirror/schema-catalog.ts';
 import { SchemaCopier } from '../../mirror/schema-copier.ts';
 import { SchemaIdGuard } from '../../mirror/schema-id-guard.ts';
 import { verifyTopic } from '../../mirror/verify-topic.ts';
@@ -22,6 +27,7 @@ import { FEEDBACK, printLine, printNote } from '../output.ts';
 import {
   findKnownRegistry,
   findRegistry,
+  namesRegistry,
   type RegistryOptions,
 } from '../schemas/registry-client.ts';
 import { parseDuration, parseSince } from '../times.ts';
@@ -144,9 +150,18 @@ async function newIdGuard(
 ): Promise<SchemaIdGuard | null> {
   const registry = given?.target ?? (await findKnownRegistry(options));
   if (registry === null && !(await hasSchemasTopic(target))) return null;
+  const read = async (client: Client): Promise<SchemaCatalog> =>
+    (await readCatalog(client)) ?? new SchemaCatalog([]);
+  // The broker's own registry may require a login, while `--command-config` gives one only to the broker.
+  const readInstead = async (error: unknown): Promise<SchemaCatalog> => {
+    if (given !== null || !(error instanceof UserError)) throw error;
+    const catalog = namesRegistry(options) ? null : await readCatalog(target);
+    if (catalog !== null) return catalog;
+    throw new UserError(`${error.message}. To copy schema ids unchecked, add --keep-schema-ids`);
+  };
   const loaders = {
-    source: () => (given === null ? readCatalog(source) : listCatalog(given.source)),
-    target: () => (registry === null ? readCatalog(target) : listCatalog(registry)),
+    source: () => (given === null ? read(source) : listCatalog(given.source)),
+    target: () => (registry === null ? read(target) : listCatalog(registry).catch(readInstead)),
   };
   return new SchemaIdGuard(loaders, given !== null);
 }

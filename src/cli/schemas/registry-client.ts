@@ -30,9 +30,13 @@ export async function findRegistry(
   return registryOf({ ...options, registry, tlsCa }, lookup.timeoutMs);
 }
 
+export function namesRegistry(options: RegistryOptions): boolean {
+  return Boolean(options.registry || process.env['SCHEMA_REGISTRY_URL']?.trim());
+}
+
 /** Like `findRegistry`, but returns null instead of guessing an address. */
 export async function findKnownRegistry(options: RegistryOptions): Promise<RegistryClient | null> {
-  if (options.registry || process.env['SCHEMA_REGISTRY_URL']?.trim()) return findRegistry(options);
+  if (namesRegistry(options)) return findRegistry(options);
   const services = await askForServices(options);
   const { url, doubt } = chooseUrl('schemaRegistryUrl', services, options.user !== undefined);
   if (url === null || doubt !== null) return null;

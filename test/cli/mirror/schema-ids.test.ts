@@ -1,4 +1,7 @@
 /** `odradek mirror` writes no schema id that means another schema in the target. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { registryOf } from '../../../src/cli/schemas/registry-client.ts';
 import { Admin } from '../../../src/client/admin/admin.ts';
@@ -126,6 +129,28 @@ it('copies binary numbers and hashes in silence', async () => {
   expect(await mirror(source, target, ...Object.keys(topics), 'keyed')).toMatch(
     /^(copied.*\n){5}$/,
   );
+});
+
+it("reads the target's schemas from their topic if only the broker gets credentials", async () => {
+  const source = await startCluster('none');
+  const kafka = await startTestBroker({ schemaRegistry: true, users: { ann: 'secret' } });
+  const directory = mkdtempSync(join(tmpdir(), 'odradek-mirror-'));
+  onTestFinished(async () => {
+    await kafka.stop();
+    rmSync(directory, { recursive: true });
+  });
+  const target = { kafka, url: kafka.schemaRegistryUrl! };
+  await registryOf({ registry: target.url, user: 'ann:secret' }).register('orders-value', STOCK);
+  const file = join(directory, 'client.properties');
+  writeFileSync(
+    file,
+    'security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.username=ann\nsasl.password=secret',
+  );
+  await write(source, 'times', int64(1_700_000_000_000n));
+  await write(source, 'orders', EIGHT_BYTES);
+  const login = ['--command-config', file];
+  expect(await mirror(source, target, 'times', ...login)).toBe('copied 1 record of times\n');
+  await expect(mirror(source, target, 'orders', ...login)).rejects.toThrow(REFUSAL);
 });
 
 it('keeps the ids in silence if the registry is shared, equal or absent', async () => {
