@@ -9,7 +9,8 @@ import { UserError } from '../base/user-error.ts';
 /** Matches comments and quoted names, to pass over their apostrophes, and strings. A type that needs no help is included. */
 const TOKEN = new RegExp(
   String.raw`--[^\n]*|/\*.*?\*/|"[^"]*"|(?:\b(?:timestamptz|date|varchar|with\s+time\s+zone)\s*)?` +
-    String.raw`(?:(?:'[^']*')+|\$\$.*?\$\$)(?:\s*::\s*(?:timestamptz|varchar)\b)?`,
+    String.raw`(?:(?:'[^']*')+|\$\$.*?\$\$)` +
+    String.raw`(?:\s*(?:::|as\s)\s*(?:timestamptz|timestamp\s+with\s+time\s+zone)\b|\s*::\s*varchar\b)?`,
   'gis',
 );
 /** Matches a string with a date, a time and something more, which DuckDB may take for a zone. */

@@ -313,6 +313,7 @@ describe('times with a UTC offset', () => {
   it.each([
     `ts = timestamptz '${ELEVEN}'`,
     `key::timestamptz = '${ELEVEN}'::timestamptz`,
+    `ts = cast('${ELEVEN}' as timestamptz) and ts = '${ELEVEN}'::timestamp with time zone`,
     `key = varchar '${ELEVEN}'`,
   ])('accepts a literal with a type where it cannot be inferred: %s', async (condition) => {
     const query = `create view v as from zoned where ${condition}; select id from v`;
