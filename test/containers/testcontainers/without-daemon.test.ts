@@ -160,9 +160,10 @@ describe('exec', () => {
     ['kafka-run-class kafka.tools.GetOffsetShell --broker-list localhost:9092', 't:0:0\n'],
     [`kafka-run-class.sh kafka.admin.TopicCommand ${SERVER} --list`, 't\n'],
   ])('a tool works at Kafka 3.0: %s', async (script, output) => {
-    const Env = ['KAFKA_LISTENERS=PLAINTEXT://:9092', 'KAFKA_CREATE_TOPICS=t:1:1'];
+    const Env = ['KAFKA_LISTENERS=PLAINTEXT://:9092'];
     const { id } = await run.waiting({ Image: 'confluentinc/cp-kafka:7.0.1', Env });
     await run.copy(id, 'start.sh', '/etc/confluent/docker/run');
+    expect((await run.exec(id, `kafka-topics ${SERVER} --create --topic t`)).code).toBe(0);
     expect(await run.exec(id, script)).toEqual({ code: 0, output });
   });
 
