@@ -2,7 +2,7 @@
 import type { BrokerLogger } from './logger.ts';
 
 /** The version of `package.json`. `npm version` rewrites it (config/release/versions.js). */
-export const VERSION = '1.0.0';
+export const VERSION = '1.1.0';
 
 /** The Git commit of the sources, or null if it is unknown. The build sets it (config/build/commit.js). */
 export const COMMIT: string | null = null;

@@ -12,7 +12,7 @@
   <version>1</version>
 
   <properties>
-    <odradek.version>1.0.0</odradek.version>
+    <odradek.version>1.1.0</odradek.version>
   </properties>
 
   <dependencies>

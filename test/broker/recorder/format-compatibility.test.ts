@@ -32,6 +32,7 @@ it.each([
   ['652c000', 7],
   ['c30f6d4', 7],
   ['c2acb79', 7],
+  ['6defb8e', 7],
 ])(
   '--print requests succeeds for the recording %s, and prints each of its %i requests',
   async (name, count) => {
