@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { buildProgram, killAll } from '../../cli/program-process.ts';
 import { accepts } from '../../support/accepts.js';
+import { waitUntil } from '../../support/progress.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { readRecorded } from '../shell/differential/recorded.ts';
 import { DECLARED_IMAGE, DockerRun, IMAGE } from './docker-client.ts';
@@ -163,7 +164,8 @@ describe('exec', () => {
     const Env = ['KAFKA_LISTENERS=PLAINTEXT://:9092'];
     const { id } = await run.waiting({ Image: 'confluentinc/cp-kafka:7.0.1', Env });
     await run.copy(id, 'start.sh', '/etc/confluent/docker/run');
-    expect((await run.exec(id, `kafka-topics ${SERVER} --create --topic t`)).code).toBe(0);
+    const create = `kafka-topics ${SERVER} --create --topic t`;
+    await waitUntil(async () => (await run.exec(id, create)).code === 0, 'the broker');
     expect(await run.exec(id, script)).toEqual({ code: 0, output });
   });
 
