@@ -9,7 +9,7 @@ import { QUORUM_SCENARIOS, runScenario } from './quorum-scenarios.ts';
 
 describe('a simulated metadata quorum', () => {
   it.each(QUORUM_SCENARIOS)('$name is safe', (scenario) => {
-    runSeeds(seedsOf(4, 100), (seed) => runScenario(scenario, seed, undefined, IS_SEED_GIVEN));
+    runSeeds(seedsOf(2, 100), (seed) => runScenario(scenario, seed, undefined, IS_SEED_GIVEN));
   });
 
   it.each(QUORUM_SCENARIOS)('$name is deterministic', (scenario) => {

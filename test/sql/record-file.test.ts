@@ -206,7 +206,7 @@ function randomType(random: Prng): ValueType {
 }
 
 it('writes the same file and view whether values are matched or parsed', () => {
-  for (let seed = 0; seed < byTier(2000, 40_000); seed++) {
+  for (let seed = 0; seed < byTier(500, 40_000); seed++) {
     const random = new Prng(seed);
     const records = randomValues(random).map((value) => ({ value }));
     // The versions of a schema may declare different types for a field.

@@ -1,4 +1,7 @@
-/** Starts each kind of entry point with all the options that it has, and uses what each option provides. */
+/**
+ * Starts each kind of entry point with all the options that it has, and uses what each option provides. A service starts
+ * with its first request, so the short tier calls one service of each entry point, and checks the addresses of the others.
+ */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { request } from 'node:https';
 import { join } from 'node:path';
@@ -14,6 +17,7 @@ import { openShared, startSharedBroker } from '../../src/testing/library/shared-
 import { buildProgram, killAll, Odradek } from '../cli/program-process.ts';
 import { waitUntil } from '../support/progress.ts';
 import { temporaryDirectory } from '../support/temporary-directory.js';
+import { shareOf } from '../support/tier.ts';
 
 type Started = Pick<ServiceAccess, 'schemaRegistryUrl' | 'restUrl' | 'connectUrl'> &
   Partial<Pick<TopicAccess, 'records'>> & {
@@ -177,7 +181,12 @@ beforeAll(async () => {
 
 afterAll(killAll);
 
-describe.each(ENTRY_POINTS)('$name', ({ brokers, lacks = [], start }) => {
+const SERVICES = ['schemaRegistry', 'rest', 'connect'] as const;
+
+describe.each(ENTRY_POINTS)('$name', (entryPoint) => {
+  const { brokers, lacks = [], start } = entryPoint;
+  const called = shareOf(SERVICES, ENTRY_POINTS.indexOf(entryPoint) % 3, 3);
+  const uncalled: readonly Option[] = SERVICES.filter((it) => !called.includes(it));
   const names = (Object.keys(OPTIONS) as Option[]).filter((name) => !lacks.includes(name));
   let kafka: Started;
 
@@ -195,7 +204,11 @@ describe.each(ENTRY_POINTS)('$name', ({ brokers, lacks = [], start }) => {
     );
   });
 
-  it.each(names)('provides %s', (name) => USES[name](kafka));
+  it.each(SERVICES)('has an HTTPS address for %s', (name) => {
+    expect(kafka[`${name}Url`]).toMatch(/^https:\/\/\S+:\d+$/);
+  });
+
+  it.each(names.filter((it) => !uncalled.includes(it)))('provides %s', (name) => USES[name](kafka));
 
   afterAll(() => kafka?.stop());
 });

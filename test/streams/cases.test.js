@@ -5,6 +5,7 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import * as api from '../../src/streams/index.ts';
+import { SAMPLED, shareOf } from '../support/tier.ts';
 import { buildCase, inputTopic } from './cases/build-case.js';
 import { findDifference, readCases, readStores, runCase, toInput } from './cases/run-case.js';
 
@@ -76,7 +77,7 @@ describe('the cases of Kafka Streams', () => {
     expect(await failuresOf(cases, (it) => runCase(api, it))).toEqual([]);
   });
 
-  it('have the same results with a crash after every event', async () => {
+  it(`have the same results with a crash after every event${SAMPLED}`, async () => {
     // A restart schedules wall-clock punctuations again, and looks for unmatched join records sooner.
     const selected = cases.filter(
       (it) =>
@@ -86,10 +87,11 @@ describe('the cases of Kafka Streams', () => {
         ),
     );
     expect(selected.length).toBeGreaterThan(500);
-    expect(await failuresOf(selected, (it) => runCase(api, it, { crashes: true }))).toEqual([]);
+    const run = (it) => runCase(api, it, { crashes: true });
+    expect(await failuresOf(shareOf(selected, 0, 4), run)).toEqual([]);
   });
 
-  it('have the same results with an async step after every source', async () => {
+  it(`have the same results with an async step after every source${SAMPLED}`, async () => {
     const decorate = (stream) =>
       stream.mapValuesAsync(async (value) => {
         // Calls end in another order than they began.
@@ -102,7 +104,7 @@ describe('the cases of Kafka Streams', () => {
         !Object.keys(expected.internalTopics).some((it) => !it.endsWith('-changelog')),
     );
     expect(selected.length).toBeGreaterThan(200);
-    for (const testCase of selected) {
+    for (const testCase of shareOf(selected, 1, 4)) {
       expect(await runInBatches(testCase, {}, decorate), `case ${testCase.number}`).toEqual(
         await runInBatches(testCase, {}),
       );

@@ -23,7 +23,7 @@ const MODES: readonly Mode[] = [
 describe.each(MODES)(
   'a $groupProtocol group with exactlyOnce: $exactlyOnce, hasAsyncStep: $hasAsyncStep',
   (mode) => {
-    it.each(seedsOf(1, 3))(
+    it.each(seedsOf(1, 4, 4))(
       'keeps its processing guarantee while instances and brokers fail, seed %i',
       async (seed) => {
         const simulation = new StreamsSimulation(seed, mode);

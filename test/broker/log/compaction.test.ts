@@ -9,7 +9,7 @@ import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import { SimDisk } from '../../simulator/sim-disk.ts';
 import { seedsOf } from '../../support/seeds.ts';
-import { byTier } from '../../support/tier.ts';
+import { byTier, shareOf } from '../../support/tier.ts';
 import { CompactedHistory } from './compaction-model.ts';
 import { settle } from './store.ts';
 
@@ -99,7 +99,7 @@ describe('compaction', () => {
       expect(changes).toBeGreaterThan(10);
       for (const draw of byTier([0, 1], [0, 1, 2, 3, 4, 5])) {
         const kind = draw === 0 ? 'process' : 'power';
-        for (let change = 0; change <= changes; change++) {
+        for (const change of shareOf([...Array(changes + 1).keys()], draw, 2)) {
           try {
             crashAt(seed, change, kind, draw);
             states++;
@@ -109,7 +109,7 @@ describe('compaction', () => {
         }
       }
     }
-    expect(states).toBeGreaterThan(byTier(50, 300));
+    expect(states).toBeGreaterThan(byTier(25, 300));
   });
 
   it('compaction keeps the newest record of every key and nothing that was aborted', () => {

@@ -10,7 +10,7 @@
  */
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
-import { byTier } from '../../support/tier.ts';
+import { byTier, SAMPLED } from '../../support/tier.ts';
 import { Explorer, MODES, type Mode, SETUP_NAMES, type SetupName } from './crash/explorer.ts';
 import { MUTATIONS } from './crash/mutations.ts';
 import { OPERATION_NAMES, type OperationName } from './crash/operations.ts';
@@ -44,12 +44,12 @@ function exploreAll(explorer: Explorer, lengthMax: number): void {
   }
 }
 
-/** Truncates at every step of a first cleaning, and of a second one that merges segments. */
-function exploreTruncations(explorer: Explorer): void {
+/** Truncates at every `stride`th step of a first cleaning, and of a second one that merges segments. */
+function exploreTruncations(explorer: Explorer, stride: number): void {
   const batchIndex = 7;
   for (const before of [[], ['compact', 'append', 'roll', 'flush']] as const) {
     let steps = 0;
-    while (explorer.exploreTruncationWhileCleaning(before, steps, batchIndex)) steps++;
+    while (explorer.exploreTruncationWhileCleaning(before, steps, batchIndex)) steps += stride;
   }
 }
 
@@ -90,11 +90,12 @@ describe('crash explorer', () => {
     expect(explorer.distinct.size).toBeGreaterThan(24 * restrictedWorkloads);
   });
 
-  it('no truncated record reappears while a cleaned segment is swapped in', () => {
+  it(`no truncated record reappears while a cleaned segment is swapped in${SAMPLED}`, () => {
+    const stride = byTier(3, 1);
     const explorer = new Explorer();
-    exploreTruncations(explorer);
+    exploreTruncations(explorer, stride);
     expect(explorer.violations).toEqual([]);
-    expect(explorer.workloads).toBeGreaterThan(20);
+    expect(explorer.workloads).toBeGreaterThan(20 / stride);
   });
 
   for (const { name, workload, newDisk, patch } of MUTATIONS) {

@@ -1,4 +1,7 @@
-/** Runs every example of `--help` in a shell. Only addresses are changed, so that each server gets a free port. */
+/**
+ * Runs every example of `--help` in a shell. Only addresses are changed, so that each server gets a free port. The short
+ * tier runs a client command's later examples in this process, unless they use the shell's syntax.
+ */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -7,11 +10,13 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { EXAMPLES } from '../../../src/cli/help/examples.ts';
 import { freePort } from '../../support/free-port.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
+import { byTier } from '../../support/tier.ts';
 import { buildProgram, killAll, Odradek } from '../program-process.ts';
+import { runCommand } from '../run-command.ts';
 
 const TIMEOUT_MS = 300_000;
 const cwd = temporaryDirectory();
@@ -77,6 +82,32 @@ async function shell(line: string): Promise<string> {
   return (await promisify(execFile)('sh', ['-c', line], { cwd, env })).stdout;
 }
 
+/** These commands do more than send requests. */
+const OWN_PROCESS = new Set(['run', 'install', 'verify']);
+const startedCommands = new Set<string>();
+
+async function runExample(line: string): Promise<unknown> {
+  const words = line.split(' ').slice(1);
+  const isPlain = /^[\w ,.:=/-]+$/.test(line) && !OWN_PROCESS.has(words[0]!);
+  if (isPlain && startedCommands.has(words[0]!)) {
+    await runCommand(words);
+    return expect(process.exitCode ?? 0, line).toBe(0);
+  }
+  if (byTier(true, false)) startedCommands.add(words[0]!);
+  return shell(line);
+}
+
+/** Gives this process the shell's directory and variables until the test ends. */
+function enterShellEnvironment(): void {
+  const previous = process.cwd();
+  process.chdir(cwd);
+  for (const [name, value] of Object.entries(env)) vi.stubEnv(name, value);
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
+    process.chdir(previous);
+  });
+}
+
 async function startBroker(options: string): Promise<{ readonly [name: string]: string }> {
   const broker = new Odradek(`start --memory --port 0 --json ${options}`.split(' '), { cwd, env });
   const line = () => JSON.parse(/^\{"bootstrapServers".*$/m.exec(broker.output)![0]);
@@ -134,6 +165,7 @@ afterAll(async () => {
 
 // The examples share their brokers and depend on their order, so they are one test.
 it('runs every example of --help', { timeout: 6 * TIMEOUT_MS }, async () => {
+  enterShellEnvironment();
   for (const [command, examples] of Object.entries(EXAMPLES)) {
     if (command in BEFORE) await shell(BEFORE[command]!);
     for (const example of examples) {
@@ -176,7 +208,7 @@ it('runs every example of --help', { timeout: 6 * TIMEOUT_MS }, async () => {
         const token = await shell(`odradek tokens create --json --user alice -b ${secureServers}`);
         env['HMAC'] = /"hmac":"([^"]+)"/.exec(token)![1];
       }
-      const outcome = await shell(line).then(() => 'succeeded', String);
+      const outcome = await runExample(line).then(() => 'succeeded', String);
       expect.soft(outcome, example).toContain(REFUSALS[command] ?? 'succeeded');
     }
   }

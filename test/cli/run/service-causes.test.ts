@@ -2,9 +2,10 @@
 import { once } from 'node:events';
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
-import { afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterEach, beforeAll, expect, it } from 'vitest';
 import { startTestBroker, startTestCluster, type TestBroker } from '../../../src/testing/index.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
+import { byTier } from '../../support/tier.ts';
 import { buildProgram, killAll, Odradek } from '../program-process.ts';
 
 const PROGRAMS = fileURLToPath(new URL('service-programs.cjs', import.meta.url));
@@ -42,7 +43,7 @@ async function causesOfRun(name: string): Promise<string[]> {
   return causesIn(program.output);
 }
 
-describe.each<[string, RegExp | null]>([
+const CASES: readonly (readonly [string, RegExp | null])[] = [
   ['deadLetter', DEAD_LETTER],
   ['refusedThenDeadLetter', /^client shop wrote 1 record to orders-dlq after MESSAGE_TOO_LARGE, /],
   ['refusedThenCommitted', /for invoices-0 .*MESSAGE_TOO_LARGE/],
@@ -71,21 +72,24 @@ describe.each<[string, RegExp | null]>([
   ['otherOutputs', null],
   ['changelog', null],
   ['shortRun', null],
-])('the program %s', (name, cause) => {
-  const expected = cause === null ? [] : [expect.stringMatching(cause)];
+];
+const expectedOf = (cause: RegExp | null) => (cause === null ? [] : [expect.stringMatching(cause)]);
 
-  it(`has ${expected.length} causes in a report and in a wait, and none twice`, async () => {
-    await using kafka = await startTestBroker({ topics, config });
-    await programs[name](kafka.bootstrapServers);
-    expect(causesIn(kafka.report())).toEqual(expected);
-    expect(causesIn(await failWait(kafka))).toEqual(expected);
-    expect(causesIn(kafka.report({ newCausesOnly: true }))).toEqual([]);
-  });
-
-  it(`has ${expected.length} causes in odradek run`, async () => {
-    expect(await causesOfRun(name)).toEqual(expected);
-  });
+it.each(CASES)('a report and a wait name the cause of %s once, or none', async (name, cause) => {
+  await using kafka = await startTestBroker({ topics, config });
+  await programs[name](kafka.bootstrapServers);
+  expect(causesIn(kafka.report())).toEqual(expectedOf(cause));
+  expect(causesIn(await failWait(kafka))).toEqual(expectedOf(cause));
+  expect(causesIn(kafka.report({ newCausesOnly: true }))).toEqual([]);
 });
+
+/** `odradek run` gets its causes from the same code as a report. */
+const RUN_SAMPLE = ['deadLetter', 'forgottenCommit', 'shortRun'];
+
+it.each(CASES.filter(([name]) => byTier(RUN_SAMPLE.includes(name), true)))(
+  'odradek run names the cause of %s, or none',
+  async (name, cause) => expect(await causesOfRun(name)).toEqual(expectedOf(cause)),
+);
 
 it.each([
   ['expectedDeadLetter', DEAD_LETTER],

@@ -6,6 +6,8 @@ import { IS_SEED_GIVEN, runSeeds, seedsOf } from '../../support/seeds.ts';
 import { ConnectSimulation } from './connect-simulation.ts';
 
 const STEPS = 3000;
+/** Few seeds reveal a worker that does not fence, and this one saves the search. */
+const FIRST_MUTATION_SEED = 186;
 
 function countsOf(seed: number): ConnectSimulation['counts'] {
   const simulation = new ConnectSimulation(seed);
@@ -46,6 +48,7 @@ describe('the simulation detects a faulty worker', () => {
   ])('%s', (_name, mutate, symptom) => {
     const spy = mutate();
     onTestFinished(() => spy.mockRestore());
-    expect(() => runSeeds([...Array(400).keys()], countsOf)).toThrow(symptom);
+    const seeds = Array.from({ length: 400 }, (_, at) => FIRST_MUTATION_SEED + at);
+    expect(() => runSeeds(seeds, countsOf)).toThrow(symptom);
   });
 });

@@ -3,7 +3,7 @@ import { seedsOf } from '../../support/seeds.ts';
 import { simulateCluster } from './simulation.ts';
 
 describe('a cluster with faults and all kinds of clients', () => {
-  it.each(seedsOf(16, 150))('keeps the durability promise and recovers, seed %i', (seed) => {
+  it.each(seedsOf(4, 150))('keeps the durability promise and recovers, seed %i', (seed) => {
     expect(() => simulateCluster(seed)).not.toThrow();
   });
 

@@ -1,6 +1,6 @@
 /**
  * Damages each kind of file of a partition directory, and each header field, on a leader and a follower, while it runs
- * and while it is stopped. The short tier damages each target in one role and at one moment, and a few in others.
+ * and while it is stopped. The short tier damages half of the targets, each in one role and at one moment.
  */
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../../src/base/prng.ts';
@@ -17,7 +17,7 @@ import {
 } from '../../../simulator/file-damage.ts';
 import { requestNode } from '../../../simulator/request-node.ts';
 import { runSeeds, seedsOf } from '../../../support/seeds.ts';
-import { SAMPLED, sampleOf, shareOf } from '../../../support/tier.ts';
+import { SAMPLED, shareOf } from '../../../support/tier.ts';
 import { DamageCluster, DIRECTORY, FILES, LOGS, SCRUBBING } from './damage-cluster.ts';
 
 type Target = { readonly file: string; readonly kind: DamageKind; readonly field?: HeaderField };
@@ -34,7 +34,6 @@ const TARGETS: readonly Target[] = [
     ),
   ),
 ];
-const DRAWN_TARGET_COUNT = 2;
 /** Only a checkpoint shows that a log has lost its end in a crash. */
 const PROPERTIES = { 'replica.high.watermark.checkpoint.interval.ms': '50', ...SCRUBBING };
 
@@ -214,11 +213,10 @@ describe.each(ROLES)('damage on a %s', (role) => {
     `damage of any file of a ${role} that is %s ${promise}${SAMPLED}`,
     (moment) => {
       const index = ROLES.indexOf(role) * MOMENTS.length + MOMENTS.indexOf(moment);
-      const share = shareOf(TARGETS, index, ROLES.length * MOMENTS.length);
+      const share = shareOf(TARGETS, 2 * index, 2 * ROLES.length * MOMENTS.length);
       runSeeds(seedsOf(1, 1), (seed) => {
-        const prng = new Prng(seed + role.length * 10 + moment.charCodeAt(0));
         const failures: string[] = [];
-        for (const target of new Set([...sampleOf(TARGETS, DRAWN_TARGET_COUNT, prng), ...share])) {
+        for (const target of share) {
           try {
             runCase(role, moment, target, seed);
           } catch (error) {

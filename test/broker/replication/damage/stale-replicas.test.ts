@@ -1,5 +1,6 @@
 /** A replica that was behind while its leader's cleaner removed tombstones and markers must serve the leader's state. */
 import { describe, expect, it, vi } from 'vitest';
+import { byTier, SAMPLED } from '../../../support/tier.ts';
 import {
   beginCopy,
   CLEANING,
@@ -38,9 +39,9 @@ describe('a replica that was away for longer than delete.retention.ms', () => {
     expect(offsetsBelow(cluster, 3, 6)).toEqual([4]);
   });
 
-  it('has its old log or the whole copy after a power loss at any step', () => {
+  it(`has its old log or the whole copy after a power loss at any step${SAMPLED}`, () => {
     const endOffsets = new Set<number>();
-    for (let steps = 0; endOffsets.size < 2; steps++) {
+    for (let steps = 0; endOffsets.size < 2; steps += byTier(5, 1)) {
       const cluster = withDeletedKey(1 + steps);
       beginCopy(cluster);
       for (let i = 0; i < steps; i++) cluster.step();

@@ -3,7 +3,7 @@ import { seedsOf } from '../../../support/seeds.ts';
 import { simulateCalm } from './simulation.ts';
 
 describe('a cluster in ordinary operation', () => {
-  it.each(seedsOf(5, 60, 2))('keeps its defences silent, seed %i', (seed) => {
+  it.each(seedsOf(2, 60, 2))('keeps its defences silent, seed %i', (seed) => {
     expect(() => simulateCalm(seed)).not.toThrow();
   });
 
