@@ -23,8 +23,10 @@ const OWN_KEYS =
 const CONNECT_KEY = new RegExp(`^(?:(${COMMON_KEYS})|${OWN_KEYS})`);
 /** The first letters of those keys, which rule out most other records without a conversion to text. */
 const FIRST_LETTERS = Buffer.from('clrst');
-/** A connector's or task's config, and the session key of Java workers. */
-const CONFIG_VALUE = /^\{"properties":\{|"algorithm":"Hmac/;
+/** A worker stores no config of a connector or a task without its class. */
+const CONFIG_VALUE = /^\{"properties":\{.*"(?:connector|task)\.class":/s;
+/** The session key of Java workers. */
+const SESSION_KEY_VALUE = /"algorithm":"Hmac/;
 const COMMIT_VALUE = /^\{"tasks":\d+\}$/;
 /** The message of a failure can quote a URL. */
 const TRACE_MEMBER = '"trace":"';
@@ -81,7 +83,8 @@ function visitSecrets(bytes: Buffer, at: number, visit: (value: Buffer) => void)
       if (key === null) break;
       const isCommonKey = key[1] !== undefined;
       const text = cursor.value()?.toString('latin1') ?? '';
-      if (isCommonKey ? CONFIG_VALUE.test(text) : text.includes(TRACE_MEMBER)) {
+      const secret = key[1] === 'session-key' ? SESSION_KEY_VALUE : CONFIG_VALUE;
+      if (isCommonKey ? secret.test(text) : text.includes(TRACE_MEMBER)) {
         visit(cursor.value()!);
         found = 'secrets';
       } else if (isCommonKey && text !== '' && !COMMIT_VALUE.test(text)) break;

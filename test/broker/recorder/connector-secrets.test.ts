@@ -13,12 +13,18 @@ import { temporaryDirectory } from '../../support/temporary-directory.js';
 const timeoutMs = 120_000;
 const SECRET = 'passw0rd';
 const COMPACTED = { config: { 'cleanup.policy': 'compact' } };
-const config = (padding = 0) =>
-  JSON.stringify({ properties: { url: `jdbc:mysql://a:${SECRET}@b`, note: 'x'.repeat(padding) } });
+const config = (owner: 'connector' | 'task', padding = 0) =>
+  JSON.stringify({
+    properties: {
+      url: `jdbc:mysql://a:${SECRET}@b`,
+      note: 'x'.repeat(padding),
+      [`${owner}.class`]: 'Jdbc',
+    },
+  });
 const RECORDS = [
   { key: 'commit-orders', value: '{"tasks":1}' },
-  { key: 'connector-orders', value: config() },
-  { key: 'task-orders-0', value: config(100_000) },
+  { key: 'connector-orders', value: config('connector') },
+  { key: 'task-orders-0', value: config('task', 100_000) },
   { key: 'session-key', value: `{"key":"${SECRET}","algorithm":"HmacSHA256"}` },
   { key: 'status-task-orders-0', value: `{"state":"FAILED","trace":"cannot open a:${SECRET}@b"}` },
 ];
@@ -169,13 +175,18 @@ it.each([
 it("keeps an application's records whose keys resemble Connect's, also if they are compressed", async () => {
   const record = join(temporaryDirectory(), 'run');
   const warnings = watchWarnings();
-  const records = [{ key: 'task-1', value: '{"title":"water the plants"}' }];
+  const records = [
+    { key: 'task-1', value: '{"properties":{"title":"feed the cat"}}' },
+    { key: 'commit-1', value: '{"signature":{"algorithm":"HmacSHA256"}}' },
+    { key: 'task-1', value: '{"title":"water the plants"}' },
+  ];
   {
     await using kafka = await startTestBroker({ timeoutMs, topics: { own: COMPACTED }, record });
     await send(kafka, 'own', records);
-    await send(kafka, 'own', [{ key: 'task-2', value: 'x'.repeat(1000) }], CompressionType.GZIP);
+    for (const { key, value } of records)
+      await send(kafka, 'own', [{ key, value: value.padEnd(1000) }], CompressionType.GZIP);
   }
   expectHarmless(record);
-  expect(readFileSync(record).includes(records[0]!.value)).toBe(true);
+  for (const { value } of records) expect(readFileSync(record).includes(value), value).toBe(true);
   expect(warnings()).toEqual([]);
 });
