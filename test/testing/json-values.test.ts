@@ -26,7 +26,7 @@ it('writes nulls, empty objects, omitted members and objects with their own JSON
   }
   const value = {
     none: null,
-    empty: [{}, [], Object.create(null), new (class Marker {})()],
+    empty: [{}, [], Object.create(null), new (class Marker {})(), new Uint8Array(0)],
     omitted: undefined,
     method: () => {},
     own: [new Tags(['a']), new Date(0), new URL('https://a.example'), Buffer.of(1), Object(1)],

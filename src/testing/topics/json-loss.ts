@@ -7,7 +7,8 @@ export function findLoss(given: unknown, member: unknown): string | null {
   if (member === null) return types.isDate(given) ? 'JSON has no invalid Date' : null;
   if (typeof member !== 'object' || Array.isArray(member)) return null;
   const type = Object.prototype.toString.call(member).slice('[object '.length, -1);
-  if (type === 'Object' || types.isBoxedPrimitive(member)) return null;
+  if (type === 'Object' || types.isBoxedPrimitive(member) || types.isTypedArray(member))
+    return null;
   if (type === 'Map') return 'instead of a Map, pass Object.fromEntries(map) or [...map]';
   if (type === 'Set') return 'instead of a Set, pass [...set]';
   if (type === 'Promise') return 'await the Promise first';
