@@ -8,17 +8,8 @@ export type DueWork = { readonly text: string; readonly progress: number };
 /** Returns a function that finds one kind of unfinished work. Work that clients cause after this call does not count. */
 export type WatchWork = (broker: Broker) => () => DueWork | null;
 
-/**
- * In this order, because retention stops at the high watermark, an open transaction holds back compaction, and only a closed
- * segment is uploaded.
- */
-export const WATCHES: readonly WatchWork[] = [
-  watchNewLeaders,
-  watchCoordinators,
-  watchAborts,
-  watchLogs,
-  watchTier,
-];
+/** In this order, because an open transaction holds back compaction, and only a closed segment is uploaded. */
+export const WATCHES: readonly WatchWork[] = [watchCoordinators, watchAborts, watchLogs, watchTier];
 
 /** A broker that is down does no work, so its partitions and its groups first need their new leaders. */
 export function watchFailover(findDownIds: () => readonly number[]): WatchWork {
@@ -37,14 +28,26 @@ export function watchFailover(findDownIds: () => readonly number[]): WatchWork {
   };
 }
 
-/** A new leader learns from its followers' fetches which records its predecessor has committed. */
-function watchNewLeaders(broker: Broker): () => DueWork | null {
-  return () => {
+/**
+ * Retention stops at the high watermark, which a new leader learns from its followers' fetches. A leader that is cut off
+ * never does, and only the other brokers know that it has been replaced.
+ */
+export function watchNewLeaders(findBrokers: () => readonly Broker[]): WatchWork {
+  return (broker) => () => {
     for (const it of broker.partitions.values()) {
       if (it.leader === null || !it.isHighWatermarkBelowEpochStart || it.isUnderMinIsr) continue;
+      const brokers = findBrokers();
+      const isReplaced = brokers.some(({ image, config }) => {
+        const known = image.topicsByName.get(it.topic)?.partitions[it.partitionIndex];
+        if (known === undefined || known.leaderEpoch <= it.leaderEpoch) return false;
+        // The successor itself must know, so that its own wait has begun.
+        return known.leader < 0 || (known.leader === config.nodeId && known.leader !== it.leaderId);
+      });
+      if (isReplaced) continue;
       const text = `the new leader of ${it.topic}-${it.partitionIndex} waits for its followers`;
-      // An active controller removes a follower that does not fetch from the ISR.
-      return { text, progress: broker.quorum.hasLiveLeader ? broker.nowMs : 0 };
+      // An active controller removes a follower that does not fetch from the ISR, and fences a leader that is cut off.
+      const hasController = brokers.some(({ quorum }) => quorum.hasLiveLeader);
+      return { text, progress: hasController ? broker.nowMs : 0 };
     }
     return null;
   };

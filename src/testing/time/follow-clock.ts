@@ -4,7 +4,13 @@ import type { Broker } from '../../broker/broker.ts';
 import { sleep } from '../../platform/timers.ts';
 import type { Deadline } from '../deadline.ts';
 import { WAIT_TIMEOUT_MS, withinTimeout } from '../wait.ts';
-import { type DueWork, WATCHES, type WatchWork, watchFailover } from './due-work.ts';
+import {
+  type DueWork,
+  WATCHES,
+  type WatchWork,
+  watchFailover,
+  watchNewLeaders,
+} from './due-work.ts';
 
 export interface ClockFollower {
   readonly broker: Broker | null;
@@ -42,7 +48,9 @@ export async function followClock(
 ): Promise<void> {
   const wanted = 'the work that is due at the new time';
   const isTiered = brokers.some(({ broker }) => broker?.tier?.hasLogs === true);
-  const watches = [watchFailover(findDownIds), ...WATCHES];
+  const findBrokers = (): Broker[] =>
+    brokers.flatMap(({ isAlive, broker }) => (isAlive && broker !== null ? [broker] : []));
+  const watches = [watchFailover(findDownIds), watchNewLeaders(findBrokers), ...WATCHES];
   await withinTimeout(wanted, Math.max(timeoutMs, WAIT_TIMEOUT_MS), async (deadline) => {
     for (let round = 0; round < (isTiered ? TIERED_ROUNDS : ROUNDS); round++) {
       for (const it of brokers) if (it.isAlive) it.onClockSet(round === 0);

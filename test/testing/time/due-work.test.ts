@@ -104,6 +104,17 @@ it('deletes the records that a new leader has inherited above its high watermark
   expect(await kafka.records('week')).toEqual([]);
 });
 
+it('waits for the successor of a new leader that is cut off from its followers', async () => {
+  await using kafka = await startTestCluster({ topics: { week: {} }, timeoutMs });
+  await kafka.moveLeader('week', 0, 2);
+  await kafka.produce('week', { value: 'old' });
+  await kafka.moveLeader('week', 0, 1);
+  kafka.partition([1], [2, 3]);
+  await kafka.time.advance('8d');
+  kafka.heal();
+  expect(await kafka.records('week')).toEqual([]);
+});
+
 it('fails if a cluster cannot replace a leader', async () => {
   await using kafka = await startTestCluster({ topics: { week: { partitions: 3 } } });
   await Promise.all(kafka.brokers.slice(1).map((it) => it.kill()));
