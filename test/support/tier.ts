@@ -27,7 +27,7 @@ export const SAMPLED: string = byTier(' (a sample)', '');
 
 /**
  * Returns the cases that the test `index` runs, where `testCount` tests sweep the same table. In `npm test`, each case
- * goes to one of these tests. In `npm run test:all`, each test gets all.
+ * goes to one index, and is left out if no test has that index. In `npm run test:all`, each test gets all.
  */
 export function shareOf<Case>(
   cases: readonly Case[],

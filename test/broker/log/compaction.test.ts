@@ -9,7 +9,7 @@ import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import { SimDisk } from '../../simulator/sim-disk.ts';
 import { seedsOf } from '../../support/seeds.ts';
-import { byTier, shareOf } from '../../support/tier.ts';
+import { byTier, SAMPLED, shareOf } from '../../support/tier.ts';
 import { CompactedHistory } from './compaction-model.ts';
 import { settle } from './store.ts';
 
@@ -89,7 +89,7 @@ function crashAt(seed: number, change: number, kind: 'process' | 'power', draw: 
 }
 
 describe('compaction', () => {
-  it('compaction survives a crash after every disk change of a round', () => {
+  it(`compaction survives a crash after every disk change of a round${SAMPLED}`, () => {
     let states = 0;
     for (let seed = 1; seed <= byTier(1, 2); seed++) {
       const { disk, history } = dirtyLog(seed, 0);
