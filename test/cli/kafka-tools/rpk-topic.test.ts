@@ -97,6 +97,10 @@ it.each([
   expect((await run('consume five -o :end -f %v')).printed).toBe('abcde[0]\n');
 });
 
+it('rpk topic consume takes a space for the T of a time', async () => {
+  expect((await run("consume five -f %v -o '@2026-01-01 03:00:end'")).printed).toBe('de[0]\n');
+});
+
 it('rpk topic produce fails, and reports no offset, for a record that the broker rejects', async () => {
   await run('create keyed -c cleanup.policy=compact');
   expect(await run('produce keyed <<< a\\n')).toEqual({
