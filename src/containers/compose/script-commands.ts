@@ -112,6 +112,7 @@ class ScriptReader {
     this.piped = document;
     for (const it of document === '' ? [] : [...targets.map(({ target }) => target), ...args])
       this.documents.set(posix.resolve(this.directory, it), document);
+    if (/^(?:cp|mv|install)$/.test(program)) this.copyDocuments(args);
     if (program === 'cd') this.directory = posix.resolve(this.directory, args.at(-1) ?? '.');
     const body = this.functions.get(program);
     if (body !== undefined && ++this.callCount <= CALLS_MAX) {
@@ -120,6 +121,17 @@ class ScriptReader {
     } else if (/^(?:eval|source|\.)$/.test(program)) this.read(script ?? '');
     else if (script !== undefined) this.inSubshell(() => this.read(script));
     if (!ALWAYS_SUCCEEDS.test(words.join(' '))) this.isCertain = false;
+  }
+
+  /** The last argument of a copy may be a file or a directory. */
+  private copyDocuments(args: Words): void {
+    const paths = args.map((it) => posix.resolve(this.directory, it));
+    const target = paths.pop();
+    for (const path of paths) {
+      const text = this.documents.get(path);
+      if (text === undefined) continue;
+      this.documents.set(target!, text).set(posix.join(target!, posix.basename(path)), text);
+    }
   }
 
   private add(words: Words, rest: Partial<ScriptCommand> = {}): void {
@@ -189,12 +201,20 @@ class ScriptReader {
     const isLasting = name === undefined || words.some((it) => SHELL.test(it));
     const values = [...prefix, ...args].flatMap((it) => {
       if (it.type !== 'Assignment') return [];
-      const isWhole = it.value.type === 'Word' && !it.append;
-      const value = isWhole ? this.valuesOf(it.value, true) : [`$${it.name}`];
+      const value = this.assignedValues(it);
       if (isLasting || args.includes(it)) this.variables.set(it.name, value);
-      return isWhole ? value : it.text;
+      return it.value.type === 'Word' && !it.append ? value : it.text;
     });
     this.call(words, redirects, values);
+  }
+
+  private assignedValues({ name, value, append }: Bash.Assignment): Words {
+    if (value.type === 'Word') return append ? [`$${name}`] : this.valuesOf(value, true);
+    // Every use of an array gets all of its elements, whatever its index.
+    this.isCertain = false;
+    const earlier = append ? (this.variables.get(name) ?? []) : [];
+    const joined = [...earlier, ...value.elements.flatMap((it) => this.fieldsOf(it))].join('\0');
+    return [joined.length > VALUE_CHARS_MAX ? '$_' : joined];
   }
 
   private inSubshell(read: () => void): void {

@@ -104,6 +104,8 @@ it.each([
   ['cat > /tmp/notes <<END\nkafka-server-start\nEND\nkafka-topics --list', 'set-up'],
   ['cat > /tmp/go.sh <<END\n/etc/confluent/docker/run\nEND\nbash /tmp/go.sh', 'server'],
   ['D=/etc/confluent/docker; exec $$D/run', 'server'],
+  ['A=(kafka-server-start /a); A+=(--override b=c); exec "$${A[@]}"', 'server'],
+  ['cat > /tmp/a <<END\n/etc/confluent/docker/run\nEND\ncp /tmp/a /tmp/b; sh /tmp/b', 'server'],
 ])('takes the role of %j from the commands that it runs', (script, role) => {
   const image = 'confluentinc/cp-kafka:7.6.0';
   const { project } = plan({ kafka: { image }, other: { image, command: ['bash', '-c', script] } });

@@ -51,6 +51,10 @@ it.each<[string, 'always' | 'maybe' | 'never']>([
   [`cat <<EOF | sh\nrm -rf ${DATA}\nEOF`, 'maybe'],
   [`cat > a.sh <<EOF\nrm -rf ${DATA}\nEOF\nsh a.sh`, 'maybe'],
   [`cat <<EOF | tee a.sh\nrm -rf ${DATA}\nEOF\nsh a.sh`, 'maybe'],
+  [`cat > a.sh <<EOF\nrm -rf ${DATA}\nEOF\ncp a.sh b.sh; sh b.sh`, 'maybe'],
+  [`cat > a.sh <<EOF\nrm -rf ${DATA}\nEOF\nmkdir b; mv a.sh b; sh b/a.sh`, 'maybe'],
+  [`A=(rm -rf); A+=(${DATA}); "\${A[@]}"`, 'maybe'],
+  [`export A=(${DATA}); rm -rf "\${A[@]}"`, 'maybe'],
   [`wipe() { rm -rf "$1"; }; wipe ${DATA}`, 'maybe'],
   [`(rm -rf ${DATA})`, 'maybe'],
   [`echo "$(rm -rf ${DATA})"`, 'maybe'],
@@ -113,6 +117,7 @@ it('a word that is longer than any path is no pattern', () => {
 it.each([
   ['calls itself', 'f() { f; f; }; f; sh /scripts/a.sh'],
   ['doubles a variable', `A=a; ${'A=$A$A; '.repeat(60)}`],
+  ['doubles an array', `A=(a); ${`A+=("\${A[@]}"); `.repeat(60)}`],
   ['multiplies a loop', `for A in 1 2 3 4 5; do echo ${'$A'.repeat(60)}; done`],
 ])('reading ends for a script that %s', (_, script) => {
   const files = { 'scripts/a.sh': 'sh /scripts/a.sh; sh /scripts/a.sh' };
