@@ -1,13 +1,15 @@
 """The package's methods, checked against confluent-kafka where bytes matter."""
 
 import json
+import socket
+import struct
 from datetime import datetime, timedelta, timezone
 from decimal import Decimal
 from urllib.request import ProxyHandler, build_opener
 
 import odradek
 import pytest
-from confluent_kafka import Consumer, Producer, TopicPartition
+from confluent_kafka import Consumer, KafkaError, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, ConfigResource
 from odradek import GroupOffset, OdradekError, Record, Schema, Topic, WaitError
 
@@ -302,9 +304,16 @@ def test_a_strict_cluster_has_the_replication_factor_of_apache_kafka(kafka):
 
 @pytest.mark.parametrize("config", [{}, {"odradek.auto.create.immediate": True}])
 def test_only_immediate_creation_returns_a_topic_to_the_request_that_creates_it(config):
+    # confluent-kafka's list_topics sends two requests, so this is one Metadata request of version 4, without a client id.
+    name = b"\0\3new"
+    request = struct.pack(">hhihi", 3, 4, 1, -1, 1) + name + b"\1"
     with odradek.start(config=config, timeout=60) as kafka:
-        topic = Producer({"bootstrap.servers": kafka.bootstrap_servers}).list_topics("new", timeout=60).topics["new"]
-    assert (topic.error is None) == bool(config)
+        host, port = kafka.bootstrap_servers.rsplit(":", 1)
+        with socket.create_connection((host, int(port)), timeout=60) as connection, connection.makefile("rb") as stream:
+            connection.sendall(struct.pack(">i", len(request)) + request)
+            response = stream.read(*struct.unpack(">i", stream.read(4)))
+    [error_code] = struct.unpack_from(">h", response, response.index(name) - 2)
+    assert error_code == (KafkaError.NO_ERROR if config else KafkaError.UNKNOWN_TOPIC_OR_PART)
 
 
 @pytest.mark.kafka(strict=True, short_waits=True)
