@@ -17,7 +17,7 @@ import { openShared, startSharedBroker } from '../../src/testing/library/shared-
 import { buildProgram, killAll, Odradek } from '../cli/program-process.ts';
 import { waitUntil } from '../support/progress.ts';
 import { temporaryDirectory } from '../support/temporary-directory.js';
-import { shareOf } from '../support/tier.ts';
+import { SAMPLED, shareOf } from '../support/tier.ts';
 
 type Started = Pick<ServiceAccess, 'schemaRegistryUrl' | 'restUrl' | 'connectUrl'> &
   Partial<Pick<TopicAccess, 'records'>> & {
@@ -208,7 +208,9 @@ describe.each(ENTRY_POINTS)('$name', (entryPoint) => {
     expect(kafka[`${name}Url`]).toMatch(/^https:\/\/\S+:\d+$/);
   });
 
-  it.each(names.filter((it) => !uncalled.includes(it)))('provides %s', (name) => USES[name](kafka));
+  it.each(names.filter((it) => !uncalled.includes(it)))(`provides %s${SAMPLED}`, (name) =>
+    USES[name](kafka),
+  );
 
   afterAll(() => kafka?.stop());
 });

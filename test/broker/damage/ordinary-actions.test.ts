@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 import { startBroker, startCluster } from '../../../src/index.ts';
 import { buildProgram, Odradek } from '../../cli/program-process.ts';
 import { runCommand } from '../../cli/run-command.ts';
-import { shareOf } from '../../support/tier.ts';
+import { SAMPLED, shareOf } from '../../support/tier.ts';
 import { until } from '../../support/until.js';
 
 type Action = (directory: string) => void;
@@ -117,7 +117,7 @@ describe.each([1, 3])('the data directory of %i broker(s)', (brokers) => {
 
   afterAll(() => fs.rmSync(root, { recursive: true }));
 
-  describe.each(['stopped', 'running'])('copied while %s', (source) => {
+  describe.each(['stopped', 'running'])(`copied while %s${SAMPLED}`, (source) => {
     const actions = shareOf(ACTIONS, brokers - (source === 'stopped' ? 1 : 0), 4);
     it.each(actions)('after %s is %s', async (name, outcome, action) => {
       const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});

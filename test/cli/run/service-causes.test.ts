@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, beforeAll, expect, it } from 'vitest';
 import { startTestBroker, startTestCluster, type TestBroker } from '../../../src/testing/index.ts';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
-import { byTier } from '../../support/tier.ts';
+import { byTier, SAMPLED } from '../../support/tier.ts';
 import { buildProgram, killAll, Odradek } from '../program-process.ts';
 
 const PROGRAMS = fileURLToPath(new URL('service-programs.cjs', import.meta.url));
@@ -87,7 +87,7 @@ it.each(CASES)('a report and a wait name the cause of %s once, or none', async (
 const RUN_SAMPLE = ['deadLetter', 'forgottenCommit', 'shortRun'];
 
 it.each(CASES.filter(([name]) => byTier(RUN_SAMPLE.includes(name), true)))(
-  'odradek run names the cause of %s, or none',
+  `odradek run names the cause of %s, or none${SAMPLED}`,
   async (name, cause) => expect(await causesOfRun(name)).toEqual(expectedOf(cause)),
 );
 
