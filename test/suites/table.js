@@ -52,12 +52,14 @@ export const SUITES = [
     main: 'test/suites/install/main.js',
     summary: 'the installed npm package',
     needsRelease: true,
+    isLong: true,
   },
   {
     name: 'console',
     main: 'test/suites/console/main.js',
     summary: 'the console in a browser',
     runsInTurn: true,
+    isLong: true,
   },
   {
     name: 'kafka',
