@@ -304,7 +304,7 @@ def test_a_strict_cluster_has_the_replication_factor_of_apache_kafka(kafka):
 
 @pytest.mark.parametrize("config", [{}, {"odradek.auto.create.immediate": True}])
 def test_only_immediate_creation_returns_a_topic_to_the_request_that_creates_it(config):
-    # confluent-kafka's list_topics sends two requests, so this is one Metadata request of version 4, without a client id.
+    # confluent-kafka's list_topics sends two requests, so the test sends its own: Metadata v4, without a client id.
     name = b"\0\3new"
     request = struct.pack(">hhihi", 3, 4, 1, -1, 1) + name + b"\1"
     with odradek.start(config=config, timeout=60) as kafka:
