@@ -128,7 +128,7 @@ const scenarios = {
 
   async 'an unread stderr pipe blocks neither requests nor shutdown'(dataDir) {
     // Each unknown setting causes a warning: over 300 KB in all.
-    const settings = Array.from({ length: 10 }, (_, at) => `${'x'.repeat(30_000)}${at}=1\n`);
+    const settings = Array.from({ length: 2000 }, (_, at) => `${'x'.repeat(80)}${at}=1\n`);
     writeFileSync('unknown.properties', settings.join(''));
     const broker = await brokerWithOrders(
       dataDir,
