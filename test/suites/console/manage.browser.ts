@@ -92,7 +92,8 @@ it('marks a stable group as stuck, and distinguishes committed lag from unread r
   await ui.review('group');
   await ui.click('Delete');
   await ui.dialog.getByText('1 active member, which must stop first').waitFor();
-  expect(await ui.submitButton.isDisabled()).toBe(true);
+  // The members may stop while the dialog is open, so the broker decides.
+  expect(await ui.submitButton.isEnabled()).toBe(true);
 });
 
 it('does not count an unknown lag as zero', async () => {
