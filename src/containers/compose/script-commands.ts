@@ -35,6 +35,7 @@ const WRAPPER = /^(?:sudo|exec|env|busybox|-.*|\w+=.*)$/s;
 /** These commands neither fail nor end a script, so the next command always runs. */
 const ALWAYS_SUCCEEDS = /^(?:echo|export|set|sleep|rm -\w*f\w*)(?: |$)/;
 const SUBSHELL = /^(?:Subshell|Function|(?:Arithmetic)?CommandExpansion|ProcessSubstitution)$/;
+const TARGET_OPTION = /^(?:-[a-su-zA-Z]*t|--target-directory=?)/;
 /** These limits end scripts that call themselves or double their variables. */
 const CALLS_MAX = 200;
 const VALUES_MAX = 1000;
@@ -65,7 +66,7 @@ class ScriptReader {
   private readonly functions: Map<string, Bash.SyntaxNode> = new Map();
   /** The here-documents that were written to files, by path. */
   private readonly documents: Map<string, string> = new Map();
-  /** The values that each variable can have. */
+  /** The values that each variable can have. NUL separates the elements of an array. */
   private variables: Map<string, Words>;
   private directory: string;
   /** Whether a word of the current command has a default value, or a wildcard in quotes. */
@@ -123,14 +124,16 @@ class ScriptReader {
     if (!ALWAYS_SUCCEEDS.test(words.join(' '))) this.isCertain = false;
   }
 
-  /** The last argument of a copy may be a file or a directory. */
+  /** The target of a copy may be a file or a directory. */
   private copyDocuments(args: Words): void {
-    const paths = args.map((it) => posix.resolve(this.directory, it));
-    const target = paths.pop();
+    const paths = args.map((it) => posix.resolve(this.directory, it.replace(TARGET_OPTION, '')));
+    const option = args.findIndex((it) => TARGET_OPTION.test(it));
+    const isAttached = args[option]?.replace(TARGET_OPTION, '') !== '';
+    const [target = ''] = paths.splice(option < 0 ? -1 : option + (isAttached ? 0 : 1), 1);
     for (const path of paths) {
       const text = this.documents.get(path);
       if (text === undefined) continue;
-      this.documents.set(target!, text).set(posix.join(target!, posix.basename(path)), text);
+      this.documents.set(target, text).set(posix.join(target, posix.basename(path)), text);
     }
   }
 
@@ -210,7 +213,6 @@ class ScriptReader {
 
   private assignedValues({ name, value, append }: Bash.Assignment): Words {
     if (value.type === 'Word') return append ? [`$${name}`] : this.valuesOf(value, true);
-    // Every use of an array gets all of its elements, whatever its index.
     this.isCertain = false;
     const earlier = append ? (this.variables.get(name) ?? []) : [];
     const joined = [...earlier, ...value.elements.flatMap((it) => this.fieldsOf(it))].join('\0');
@@ -242,15 +244,24 @@ class ScriptReader {
     return values.map((it) => it.replace(/\s/g, '\0'));
   }
 
+  /** An index that is computed, or lies beyond the known elements of an array, can select any of them. */
+  private lookUp(name: string, index: string = '0'): Words | undefined {
+    return this.variables.get(name)?.flatMap((value) => {
+      if (index === '@') return value;
+      const elements = value.split('\0');
+      if (index === '*') return elements.join(' ');
+      return /^-?\d+$/.test(index) ? (elements.at(Number(index)) ?? elements) : elements;
+    });
+  }
+
   private unmarkedValuesOf(node: Bash.Word | Bash.WordPart, isQuoted: boolean): Words {
     if (/^(?:\$\(pwd\)|`pwd`|\$PWD|\$\{PWD\})$/.test(node.text)) return [this.directory];
-    if (node.type === 'SimpleExpansion')
-      return this.variables.get(node.text.slice(1)) ?? [node.text];
+    if (node.type === 'SimpleExpansion') return this.lookUp(node.text.slice(1)) ?? [node.text];
     if (node.type === 'ParameterExpansion') {
-      const { parameter, prefix, operation } = node;
+      const { parameter, prefix, index, operation } = node;
       const hasDefault = operation?.type === 'Default' && /[-=]/.test(operation.operator);
       if (prefix !== undefined || (operation !== undefined && !hasDefault)) return ['$_'];
-      const values = this.variables.get(parameter);
+      const values = this.lookUp(parameter, index?.text);
       if (!hasDefault || values?.some(Boolean)) return values ?? [node.text];
       // The image may set the variable.
       this.hasGuess = true;
