@@ -104,15 +104,16 @@ describe('Avro', () => {
       '\\n',
       'é',
       '😀',
-      '"k0"',
+      '"kk0"',
       '9',
     ];
     const number = () => (random.below(2 ** 31) - 2 ** 30) / 10 ** random.below(25);
     const text = () =>
       random.bytes(random.below(100)).toString(random.chance(0.5) ? 'latin1' : 'utf8');
     for (let round = 0; round < 200; round++) {
+      // One edit cannot turn these keys into integers, which JavaScript would move to the front. The codec keeps their order.
       const json = [
-        ...JSON.stringify({ k0: [number(), text()], k1: [], [`k${text()}`]: [number()] }),
+        ...JSON.stringify({ kk0: [number(), text()], kk1: [], [`kk${text()}`]: [number()] }),
       ];
       json.splice(random.below(json.length), random.below(2), pieces[random.below(pieces.length)]);
       const attempt = (encode) => {
