@@ -1,7 +1,7 @@
 // The stages of `.ci/run`. It needs Node, Python, Go, a JDK with Maven, openssl, micromamba and Debian's apt, and with `--all`
 // also Cargo and a C++ compiler. Everything else comes from package registries.
 //
-//   .ci/run                  the checks, `npm test`, and the short form of most suites
+//   .ci/run                  the checks, `npm test`, and the short form of the suites that are not marked as long
 //   .ci/run --all            every test and every suite in full
 //   .ci/run --stage NAME     one stage; the option can be repeated
 //   .ci/run --list           list the stages

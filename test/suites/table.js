@@ -27,6 +27,7 @@ export const SUITES = [
     main: 'test/suites/connect/main.js',
     summary: 'connectors against real servers',
     parts: ['others', 'capture', 'faults', 'pipelines', 'java'],
+    isLong: true,
   },
   {
     name: 'clients',
@@ -72,6 +73,7 @@ export const SUITES = [
     name: 'streams',
     main: 'test/suites/streams/main.js',
     summary: 'Streams applications while processes are killed',
+    isLong: true,
   },
   {
     name: 'deploy',
@@ -89,6 +91,7 @@ export const SUITES = [
     main: 'test/suites/shell/main.js',
     summary: "the interpreter of scripts against Bash, GNU's tools and jq",
     runsOnSources: true,
+    isLong: true,
   },
   {
     name: 'upstream',
