@@ -135,7 +135,7 @@ const whole = defineConfig({
   },
 });
 
-/** The deterministic layers, the architecture rules and the manual. They need no build. */
+/** The base, the protocol, the cores, the architecture rules and the manual. They need no build. */
 const quick = defineConfig({
   test: {
     ...COMMON,
@@ -143,8 +143,10 @@ const quick = defineConfig({
     setupFiles: [CLEAN_UP, SHARED_SETUP],
     maxWorkers: '100%',
     include: [
-      'test/{base,protocol,broker}/**/*.test.{js,ts}',
+      'test/{base,protocol}/**/*.test.{js,ts}',
       'test/*/core/**/*.test.{js,ts}',
+      // The broker's other tests take minutes together, so they run only by name.
+      ...(filter.length > 0 ? ['test/broker/**/*.test.{js,ts}'] : []),
       'test/{tidy,manual/docs}.test.ts',
     ],
     exclude: [...ALONE, ...EXCLUDED, 'test/broker/{admin,damage,recorder,runtime}/**'],
