@@ -215,7 +215,11 @@ class ScriptReader {
     if (value.type === 'Word') return append ? [`$${name}`] : this.valuesOf(value, true);
     this.isCertain = false;
     const earlier = append ? (this.variables.get(name) ?? []) : [];
-    const joined = [...earlier, ...value.elements.flatMap((it) => this.fieldsOf(it))].join('\0');
+    const elements = value.elements.flatMap((it) => {
+      const fields = this.fieldsOf(it);
+      return fields.length === 0 && /["']/.test(it.text) ? '' : fields;
+    });
+    const joined = [...earlier, ...elements].join('\0');
     return [joined.length > VALUE_CHARS_MAX ? '$_' : joined];
   }
 
@@ -244,13 +248,14 @@ class ScriptReader {
     return values.map((it) => it.replace(/\s/g, '\0'));
   }
 
-  /** An index that is computed, or lies beyond the known elements of an array, can select any of them. */
+  /** An index can select any element if it is computed, or if an element may expand to several or to none. */
   private lookUp(name: string, index: string = '0'): Words | undefined {
     return this.variables.get(name)?.flatMap((value) => {
       if (index === '@') return value;
       const elements = value.split('\0');
       if (index === '*') return elements.join(' ');
-      return /^-?\d+$/.test(index) ? (elements.at(Number(index)) ?? elements) : elements;
+      if (!/^-?\d+$/.test(index) || /[$*?{]/.test(value)) return elements;
+      return elements.at(Number(index)) ?? elements;
     });
   }
 

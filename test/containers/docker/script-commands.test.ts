@@ -64,6 +64,8 @@ it.each<[string, 'always' | 'maybe' | 'never']>([
   [`cat > a.sh <<EOF\nrm -rf ${DATA}\nEOF\nmkdir b; cp -t b a.sh; sh b/a.sh`, 'maybe'],
   [`A=('' ${DATA}); rm -rf "\${A[1]}"`, 'maybe'],
   [`cat > a.sh <<EOF\nrm -rf ${DATA}\nEOF\ncp a.sh -t`, 'never'],
+  [`A=('' ${DATA} /no-such-other); rm -rf "\${A[1]}"`, 'maybe'],
+  [`A=($(true) /no-such-other ${DATA}); rm -rf "\${A[1]}"`, 'maybe'],
   [`wipe() { rm -rf "$1"; }; wipe ${DATA}`, 'maybe'],
   [`(rm -rf ${DATA})`, 'maybe'],
   [`echo "$(rm -rf ${DATA})"`, 'maybe'],
