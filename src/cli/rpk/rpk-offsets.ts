@@ -19,9 +19,9 @@ const NAMED: ReadonlyMap<string, Place> = new Map([
 ]);
 const OFFSETS = /^([+-]?\d{1,15}|[a-z]*)(?::|(?::|(?<=^\d+)-)(end|\d{1,15}))?$/;
 /** Only the time of a date has colons. */
-const TIME = String.raw`\d{4}-\d\d-\d\d[T ]\d\d:\d\d(?::[\d.]+)?(?:Z|[+-]\d\d:?\d\d)?|[^:]+`;
+const TIME = String.raw`\d{4}[-/]\d\d[-/]\d\d[T ]\d\d?:\d\d(?::[\d.]+)?(?:Z| ?[+-]\d\d(?::?\d\d)?)?|[^:]+`;
 const TIMES = new RegExp(`^@(${TIME})?(?::(${TIME})?)?$`);
-const INSTANT = /^(?:\d{5,}$|\d{4}-)/;
+const INSTANT = /^\d{5,}$|^\d{4}[-/]|[ /]\d{4}$/;
 
 export function parseOffsets(text: string, nowMs: number): OffsetRange {
   const range = text.startsWith('@') ? findTimes(text, nowMs) : findOffsets(text);

@@ -25,6 +25,11 @@ describe.each(Object.entries({ parseDatetime, parseSince }))('%s', (_, parse) =>
     ['20Nov26 00:00 +0000', Date.UTC(2026, 10, 20)],
     ['2001-11-20', Date.UTC(2001, 10, 20)],
     ['31 Jan 2026 23:30 -0500', Date.UTC(2026, 1, 1, 4, 30)],
+    ['2026-01-01 03:00:00-05', Date.UTC(2026, 0, 1, 8)],
+    ['2026-01-01 03:00:00.5 +1:00', Date.UTC(2026, 0, 1, 2, 0, 0, 500)],
+    ['2026-01-01 03:00:00 GMT+1', Date.UTC(2026, 0, 1, 2)],
+    ['Thu Jan 1 03:00:00 EST 2026', Date.UTC(2026, 0, 1, 8)],
+    ['Thu Jan 01 2026 03:00:00 GMT+0100 (CET)', Date.UTC(2026, 0, 1, 2)],
   ])('accepts %s', (text, timeMs) => expect(parse(text, NOW_MS)).toBe(timeMs));
 });
 

@@ -97,8 +97,14 @@ it.each([
   expect((await run('consume five -o :end -f %v')).printed).toBe('abcde[0]\n');
 });
 
-it('rpk topic consume takes a space for the T of a time', async () => {
-  expect((await run("consume five -f %v -o '@2026-01-01 03:00:end'")).printed).toBe('de[0]\n');
+it.each([
+  '2026-01-01 03:00',
+  '2026-01-01 3:00',
+  '2026-01-01 04:00:00 +0100',
+  '2026-01-01 04:00:00+01',
+  '2026/01/01 03:00',
+])('rpk topic consume takes the time %s', async (time) => {
+  expect((await run(`consume five -f %v -o '@${time}:end'`)).printed).toBe('de[0]\n');
 });
 
 it('rpk topic produce fails, and reports no offset, for a record that the broker rejects', async () => {
