@@ -13,6 +13,7 @@ import type { ComposeService } from './file/service.ts';
 import { shownPath } from './file/yaml-value.ts';
 import { commandLines } from './script-commands.ts';
 import { scriptText } from './script-text.ts';
+import { hasBrokerVariables, startLines, startsServer } from './server-start.ts';
 import { imageOf, withImageDefaults } from './service-image.ts';
 
 /** `server` is a broker, ZooKeeper, a schema registry, a REST proxy or Connect. `other` is left to Docker. */
@@ -31,18 +32,12 @@ const UI_IMAGE =
 /** The images that have no purpose besides the command that they are given. */
 export const TOOLBOX_IMAGE: RegExp =
   /(?:^|\/)(?:alpine|bash|busybox|debian|ubuntu|os-shell|[\w-]*curl[\w-]*|cp-base(?:-new)?|(?:strimzi|debezium|ubuntu)\/kafka)$/;
-export const STARTS_SERVER: RegExp = anyOf(
-  /\/docker\/(?:run|launch)\b|start-kafka\.sh|(?:\s|bitnami\S*)\/run\.sh/,
-  /(?:server|registry|rest)-start|connect-(?:distributed|standalone)|zkServer/,
-  /redpanda\s+start|(?:^|docker-entrypoint\.sh )start\b/,
-);
 const KAFKA_TOOL = anyOf(
   /(?<![\w.-])kafka-(?:topics|configs|acls|consumer-groups|broker-api-versions|reassign-partitions)(?![\w-])/,
   /\bkafka-[\w-]*(?:console-(?:producer|consumer)|perf-test)/,
   /\b(?:rpk|cub)\s|\bk(?:afka)?cat\s+[-\\]/,
 );
 const JAVA_IMAGE = /(?:^|\/)(?:eclipse-temurin|openjdk|amazoncorretto)$/;
-const BROKER_VARIABLE = /^(?:KAFKA_(?:CFG_)?)?(?:ADVERTISED_(?:LISTENERS|HOST)|PROCESS_ROLES)/;
 
 export function planServices(
   project: ComposeProject,
@@ -165,8 +160,8 @@ function hostsOf(
 function isServer(service: ComposeService): boolean {
   if (service.isBuilt || imageOf(service) === null) return false;
   if (scriptText(service) === '' || service.errors.length > 0) return true;
-  const lines = commandLines(service);
-  return STARTS_SERVER.test(lines) || (service.ports.length > 0 && !KAFKA_TOOL.test(lines));
+  if (startsServer(startLines(service))) return true;
+  return service.ports.length > 0 && !KAFKA_TOOL.test(commandLines(service));
 }
 
 function isSetUp(
@@ -185,7 +180,7 @@ function isSetUp(
     return targets?.every((it) => hosts.includes(it)) ?? false;
   }
   const lines = commandLines(service);
-  if (STARTS_SERVER.test(lines) && service.ports.length > 0) return false;
+  if (service.ports.length > 0 && startsServer(startLines(service))) return false;
   if (KAFKA_TOOL.test(lines)) return true;
   const addressed = [...addressedHosts(service, script), ...service.environment.values()];
   if (addressed.some((it) => otherHosts.includes(it))) return false;
@@ -253,11 +248,7 @@ function noBrokerError(project: ComposeProject, kept: readonly ComposeService[])
     return new UserError(
       `${hidden.where}: the broker ${hidden.name} is in an inactive profile: add --compose-profile ${hidden.profiles[0]}`,
     );
-  const foreign = kept.find(
-    (it) =>
-      [...it.environment.keys()].some((name) => BROKER_VARIABLE.test(name)) ||
-      /kafka$/.test(repositoryOf(it)),
-  );
+  const foreign = kept.find((it) => hasBrokerVariables(it) || /kafka$/.test(repositoryOf(it)));
   if (foreign === undefined || (isBroker(foreign) && !foreign.isBuilt))
     return new UserError(
       `${shownPath(files[0]!)} has no Kafka broker to start${siblingAdvice(project) || `. ${DECLARE_OWN_IMAGE}`}`,

@@ -35,11 +35,15 @@ const WRAPPER = /^(?:sudo|exec|env|busybox|-.*|\w+=.*)$/s;
 /** These commands neither fail nor end a script, so the next command always runs. */
 const ALWAYS_SUCCEEDS = /^(?:echo|export|set|sleep|rm -\w*f\w*)(?: |$)/;
 const SUBSHELL = /^(?:Subshell|Function|(?:Arithmetic)?CommandExpansion|ProcessSubstitution)$/;
+const BRANCH = /^(?:If|Case|While|AndOr)$/;
+/** These programs run one of their arguments. */
+const LAUNCHER = /^(?:\S*\/)?(?:nohup|gosu|su-exec|setsid|timeout|nice|tini|dumb-init)$/;
 const TARGET_OPTION = /^(?:-[a-su-zA-Z]*t|--target-directory=?)/;
 /** These limits end scripts that call themselves or double their variables. */
 const CALLS_MAX = 200;
 const VALUES_MAX = 1000;
 const VALUE_CHARS_MAX = 2 ** 16;
+const WORD_CHARS_MAX = 2 ** 20;
 
 export function scriptCommands(service: ComposeService): ScriptCommand[] {
   const reader = new ScriptReader(service);
@@ -55,6 +59,17 @@ export function commandLines(service: ComposeService): string {
   return scriptCommands(service)
     .map((it) => it.words.join(' '))
     .join('\n');
+}
+
+function concatenations(starts: Words, ends: Words): Words {
+  const values = starts
+    .slice(0, Math.ceil(VALUES_MAX / ends.length))
+    .flatMap((it) => ends.map((end) => it + end))
+    .slice(0, VALUES_MAX);
+  const chars = values.reduce((sum, it) => sum + it.length, 0);
+  return chars > WORD_CHARS_MAX || values.some((it) => it.length > VALUE_CHARS_MAX)
+    ? ['$_']
+    : values;
 }
 
 class ScriptReader {
@@ -74,6 +89,8 @@ class ScriptReader {
   /** The here-documents of the previous command in a pipeline. */
   private piped: string = '';
   private callCount: number = 0;
+  /** Inside a branch, a variable may keep its earlier value. */
+  private branchDepth: number = 0;
 
   constructor({ workingDir, mounts, environment }: ComposeService) {
     this.files = new MountedFiles(mounts);
@@ -111,9 +128,9 @@ class ScriptReader {
     this.add(own, { prefix, redirects: targets, input, isFollowed });
     const document = program === 'tee' ? input || this.piped : input;
     this.piped = document;
-    for (const it of document === '' ? [] : [...targets.map(({ target }) => target), ...args])
-      this.documents.set(posix.resolve(this.directory, it), document);
-    if (/^(?:cp|mv|install)$/.test(program)) this.copyDocuments(args);
+    for (const it of targets) this.writeDocument(it.target, document, it.operator === '>>');
+    for (const it of args) this.writeDocument(it, document, args.includes('-a'));
+    if (/^(?:cp|mv|install)$/.test(posix.basename(program))) this.copyDocuments(args);
     if (program === 'cd') this.directory = posix.resolve(this.directory, args.at(-1) ?? '.');
     const body = this.functions.get(program);
     if (body !== undefined && ++this.callCount <= CALLS_MAX) {
@@ -122,6 +139,12 @@ class ScriptReader {
     } else if (/^(?:eval|source|\.)$/.test(program)) this.read(script ?? '');
     else if (script !== undefined) this.inSubshell(() => this.read(script));
     if (!ALWAYS_SUCCEEDS.test(words.join(' '))) this.isCertain = false;
+  }
+
+  private writeDocument(file: string, text: string, isAppended: boolean): void {
+    if (text === '') return;
+    const path = posix.resolve(this.directory, file);
+    this.documents.set(path, (isAppended ? this.textOf(path) : '') + text);
   }
 
   /** The target of a copy may be a file or a directory. */
@@ -153,7 +176,10 @@ class ScriptReader {
     const args = words.slice(shell + 1);
     const isOperand = (word: string): boolean => !/^[-+]|^(?:pipefail|errexit)$/.test(word);
     const operand = args.find(isOperand);
-    const file = shell < 0 ? program.replace(/^[^/]*$/, '/usr/local/bin/$&') : operand;
+    const isDocument = (word: string): boolean =>
+      this.documents.has(posix.resolve(this.directory, word));
+    const launched = (LAUNCHER.test(program) && args.find(isDocument)) || program;
+    const file = shell < 0 ? launched.replace(/^[^/]*$/, '/usr/local/bin/$&') : operand;
     const text = this.textOf(posix.resolve(this.directory, file ?? ''));
     if (text !== '') return /^#!(?!.*sh\b)|\0/.test(text) ? undefined : text;
     if (shell < 0) return undefined;
@@ -178,6 +204,7 @@ class ScriptReader {
     if (node.type === 'Function') this.functions.set(node.name.value, node.body);
     if (node.type === 'For')
       this.variables.set(node.name.value, node.wordlist?.flatMap((it) => this.fieldsOf(it)) ?? []);
+    if (BRANCH.test(node.type)) this.branchDepth++;
     if (SUBSHELL.test(node.type)) {
       const { isCertain } = this;
       this.isCertain = false;
@@ -189,6 +216,7 @@ class ScriptReader {
         this.visit(it);
       }
     } else visitChildren();
+    if (BRANCH.test(node.type)) this.branchDepth--;
     if (node.type === 'Command') this.visitCommand(node);
     else if (node.type === 'Redirected') this.call([], node.redirects);
     else if (node.type === 'TestUnary') this.call(['test', ...this.fieldsOf(node.operand)]);
@@ -205,16 +233,24 @@ class ScriptReader {
     const values = [...prefix, ...args].flatMap((it) => {
       if (it.type !== 'Assignment') return [];
       const value = this.assignedValues(it);
-      if (isLasting || args.includes(it)) this.variables.set(it.name, value);
+      if (isLasting || args.includes(it)) this.assign(it.name, value);
       return it.value.type === 'Word' && !it.append ? value : it.text;
     });
     this.call(words, redirects, values);
   }
 
+  private assign(name: string, values: Words): void {
+    const kept = this.branchDepth > 0 && !this.isCertain ? (this.variables.get(name) ?? []) : [];
+    this.variables.set(name, [...new Set([...values, ...kept])].slice(0, VALUES_MAX));
+  }
+
   private assignedValues({ name, value, append }: Bash.Assignment): Words {
-    if (value.type === 'Word') return append ? [`$${name}`] : this.valuesOf(value, true);
-    this.isCertain = false;
     const earlier = append ? (this.variables.get(name) ?? []) : [];
+    if (value.type === 'Word') {
+      const ends = this.valuesOf(value, true);
+      return append ? concatenations(earlier.length > 0 ? earlier : [`$${name}`], ends) : ends;
+    }
+    this.isCertain = false;
     const elements = value.elements.flatMap((it) => {
       const fields = this.fieldsOf(it);
       return fields.length === 0 && /["']/.test(it.text) ? '' : fields;
@@ -280,8 +316,7 @@ class ScriptReader {
     let values: Words = [''];
     for (const part of node.parts) {
       const ends = this.valuesOf(part, isQuoted || node.type === 'DoubleQuoted');
-      values = values.flatMap((it) => ends.map((end) => it + end)).slice(0, VALUES_MAX);
-      if (values.some((it) => it.length > VALUE_CHARS_MAX)) return ['$_'];
+      values = concatenations(values, ends);
     }
     return values;
   }

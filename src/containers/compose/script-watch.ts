@@ -12,8 +12,8 @@ import { sleep, waitAtMost, yieldToEventLoop } from '../../platform/timers.ts';
 import { methodOf } from '../shell/http-clients.ts';
 import type { Process, Program, Supervisor } from '../shell/process.ts';
 import type { MountedFiles } from './mounted-files.ts';
-import { STARTS_SERVER } from './roles.ts';
 import type { ScriptTopics } from './script-topics.ts';
+import { startsServer } from './server-start.ts';
 
 const SET_UP_MS_MAX = 120_000;
 const FAILURES_MAX = 20;
@@ -25,6 +25,8 @@ const QUIET_TURNS = 20;
 const EXIT_CODE_NOT_FOUND = 127;
 const CLIENT =
   /^(?:kafka-(?!storage|\w+-start)\S+|rpk(?! redpanda (?:start|mode))|k(?:afka)?cat|curl|wget|nc|[cd]?ub|wait-for-port)(?: |$)/;
+/** These programs can name a start script, but do not run it. */
+const RUNS_NOTHING = /^(?:echo|printf|cat|grep|sed|ls|cp|mv|chmod|chown|test|\[) /;
 /** The commands that fail, or add duplicates, when they are repeated. */
 export const CREATES: RegExp =
   /--create|topic (?:create|produce)|kafka-\S*producer|-X ?POST|\bk(?:afka)?cat (?!(?:.* )?-[a-zJZ]*[CGL])/;
@@ -107,7 +109,7 @@ export class ScriptWatch {
     this.makesCertificates ||= /^(?:openssl (?!rand)|keytool )/.test(line);
     if (INSTALLS.test(line)) return 0;
     if (line.startsWith('sleep ')) return this.pause(durationMsOf('sleep', args), process);
-    this.hasCalledServer ||= STARTS_SERVER.test(` ${words.join(' ')}`) && !line.startsWith('echo');
+    this.hasCalledServer ||= !RUNS_NOTHING.test(line) && startsServer(` ${words.join(' ')}`);
     if (!CLIENT.test(line)) return run(words, process);
     // With `startup`, a tool would also wait for a server in its own container, which may never have one.
     const client = { ...process, startup: null };

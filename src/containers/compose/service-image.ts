@@ -5,6 +5,7 @@ import type { ComposeService } from './file/service.ts';
 import { MountedFiles } from './mounted-files.ts';
 import { KAFKA_HOME, sampleConfigs } from './sample-configs.ts';
 import { commandLines } from './script-commands.ts';
+import { startLines } from './server-start.ts';
 
 /** This image contains Apache Kafka's distribution and no entry point, so the command decides what it is. */
 const STRIMZI = /(?:^|\/)strimzi\/kafka(?:[:@]|$)/;
@@ -32,7 +33,7 @@ export function imageOf(service: ComposeService): Image | null {
       ? debeziumBroker(service)
       : null;
   if (!STRIMZI.test(name)) return findImage(name);
-  const script = commandLines(service);
+  const script = startLines(service);
   const version = splitReference(name).tag.split('-kafka-')[1] ?? 'latest';
   if (script.includes('kafka-server-start'))
     return { ...findImage(`apache/kafka:${version}`)!, name };
@@ -51,7 +52,7 @@ export function withImageDefaults(given: ComposeService): ComposeService {
   const image = imageOf(service);
   if (image !== null && DEBEZIUM_KAFKA.test(image.name))
     return { ...service, environment: new Map([...service.environment, ...image.variables]) };
-  if (image?.vendor !== 'apache' || !commandLines(service).includes('kafka-server-start'))
+  if (image?.vendor !== 'apache' || !startLines(service).includes('kafka-server-start'))
     return service;
   const files = new MountedFiles(service.mounts);
   const mounts = new Map(service.mounts);

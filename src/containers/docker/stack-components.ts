@@ -2,9 +2,10 @@
 import { statSync } from 'node:fs';
 import { RefusalError } from '../../interpreter/errors.ts';
 import { MountedFiles } from '../compose/mounted-files.ts';
-import { addressedHosts, type PlannedService, STARTS_SERVER } from '../compose/roles.ts';
+import { addressedHosts, type PlannedService } from '../compose/roles.ts';
 import { commandLines } from '../compose/script-commands.ts';
 import { scriptText } from '../compose/script-text.ts';
+import { startsServer } from '../compose/server-start.ts';
 import { imageOf } from '../compose/service-image.ts';
 import { DEBEZIUM_KAFKA, findImage, type ServiceKind, splitReference } from '../image/images.ts';
 import { parseServers } from '../image/server-list.ts';
@@ -107,8 +108,7 @@ function isForeignBroker(service: PlannedService): boolean {
       hosts.includes(host.toLowerCase()) || ports.some((it) => it.published === port),
   );
   // With a command such as `watch-topic`, Debezium's image is a client.
-  const isClient =
-    !isBuilt && DEBEZIUM_KAFKA.test(image) && !STARTS_SERVER.test(commandLines(service));
+  const isClient = !isBuilt && DEBEZIUM_KAFKA.test(image) && !startsServer(commandLines(service));
   const hasName = !isClient && recognizeService(service) === 'broker';
   return role === 'other' && (isOwn || hasName);
 }

@@ -106,8 +106,34 @@ it.each([
   ['D=/etc/confluent/docker; exec $$D/run', 'server'],
   ['A=(kafka-server-start /a); A+=(--override b=c); exec "$${A[@]}"', 'server'],
   ['cat > /tmp/a <<END\n/etc/confluent/docker/run\nEND\ncp /tmp/a /tmp/b; sh /tmp/b', 'server'],
+  ['kafka-topics --create --topic interest-start-dates', 'set-up'],
+  ['kafka-topics --create --topic connect-distributed', 'set-up'],
+  ['for T in game-server-started; do echo $$T; kafka-topics --create --topic $$T; done', 'set-up'],
+  ['cat /etc/kafka/connect-standalone.properties; kafka-topics --list', 'set-up'],
+  ['kafka-topics --list; /opt/kafka/bin/connect-distributed.sh /a', 'server'],
+  ['A=/etc/confluent/docker/run; A+=" "; $$A & kafka-topics --list', 'server'],
 ])('takes the role of %j from the commands that it runs', (script, role) => {
   const image = 'confluentinc/cp-kafka:7.6.0';
   const { project } = plan({ kafka: { image }, other: { image, command: ['bash', '-c', script] } });
   expect(planServices(project, []).map((it) => it.role)).toEqual(['server', role]);
+});
+
+it.each([
+  [{ ports: ['9092:9092'] }, 'server'],
+  [{ environment: { KAFKA_PROCESS_ROLES: 'broker' } }, 'server'],
+  [{}, 'set-up'],
+])('a service with %j that runs a start script from a template is a %s', (fields, role) => {
+  const image = 'confluentinc/cp-kafka:7.6.0';
+  const script =
+    'cat >a <<END\n/etc/confluent/docker/run\nEND\nenvsubst <a >b; sh b & kafka-topics --list';
+  const other = { image, command: ['bash', '-c', script], ...fields };
+  const { project } = plan({ kafka: { image }, other });
+  expect(planServices(project, []).map((it) => it.role)).toEqual(['server', role]);
+});
+
+it("gives Apache's sample configs to a broker whose command is assembled by index", () => {
+  const sample = '/opt/kafka/config/kraft/server.properties';
+  const command = ['bash', '-c', `A[0]=kafka-server-start.sh; A[1]=${sample}; "$\${A[@]}"`];
+  const { project } = plan({ kafka: { image: 'apache/kafka:3.9.0', command, ports: ['9092'] } });
+  expect(planServices(project, [])[0]!.mounts.has(sample)).toBe(true);
 });

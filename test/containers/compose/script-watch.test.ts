@@ -60,3 +60,18 @@ it.each([
   const table = `TOPIC  STATUS\na      OK\nb      ${status}\n`;
   expect([...(await watched('rpk topic create a b', table)).problems.values()]).toEqual(expected);
 });
+
+it.each([
+  ['/etc/confluent/docker/run', true],
+  ['rpk redpanda start', true],
+  ['chmod +x /etc/confluent/docker/run', false],
+  ['kafka-topics --create --topic connect-distributed', false],
+])('a client after `%s` waits for the server of its own container: %s', async (first, expected) => {
+  const gate = vi.fn(async () => {});
+  const files = new MountedFiles(new Map());
+  const settings = { serviceName: 'kafka', files, isRepeated: false, topics: null, gate };
+  const { supervisor } = new ScriptWatch(settings);
+  for (const command of [first, 'cub zk-ready zookeeper:2181 30'])
+    await supervisor(command.split(' '), { directory: '/' } as Process, async () => 0);
+  expect(gate).toHaveBeenLastCalledWith(expect.objectContaining({ isBesideServer: expected }));
+});
