@@ -61,9 +61,11 @@ describe('ThreadClock', () => {
     const clock = new ThreadClock();
     const startMs = clock.readMs();
     const processStartMs = processMs();
-    while (processMs() - processStartMs < 2 * WORK_MS) await promisify(scrypt)('a', 'b', 64);
-    if (hasThreadClock) expect(clock.readMs() - startMs).toBeLessThan(WORK_MS);
-    else expect(clock.readMs() - startMs).toBeGreaterThan(WORK_MS);
+    for (let i = 0; i < 10; i++) await promisify(scrypt)('a', 'b', 64);
+    // This thread may collect garbage meanwhile, which counts in both clocks.
+    const uncountedMs = processMs() - processStartMs - (clock.readMs() - startMs);
+    if (hasThreadClock) expect(uncountedMs).toBeGreaterThan(WORK_MS);
+    else expect(uncountedMs).toBeLessThan(WORK_MS / 2);
     clock.close();
   });
 });

@@ -19,7 +19,9 @@ afterEach(async () => {
 });
 
 async function expectFailure(line: string, temporary: string, variables = {}): Promise<void> {
-  const env = { ...process.env, TMPDIR: temporary, TEMP: temporary, ...variables };
+  // From version 22 on, Node would create the temporary directory for its compile cache.
+  const own = { TMPDIR: temporary, TEMP: temporary, NODE_COMPILE_CACHE: temporaryDirectory() };
+  const env = { ...process.env, ...own, ...variables };
   const program = new Odradek(line.split(' '), { env, endEvent: 'close' });
   await program.ended;
   expect(program.output).toMatch(ADVICE);
