@@ -4,9 +4,8 @@ import { parseDurationMs } from '../base/text/java-duration.ts';
 import { tryParseShortDuration } from '../base/text/short-duration.ts';
 import { UserError } from '../base/user-error.ts';
 
-/** Matches a zone at the end, or behind the time of day. `Date` would let an appended `Z` replace it. */
-const ZONE =
-  /(?:Z|[+-]\d\d:?\d\d)$|:\d\d(?:\.\d+)?(?: ?[AP]M)?(?: \d{4})? ?(?:[+-]\d|UT|GMT|[ECMP][SD]T)/;
+/** Matches a zone's name or offset. `Date` would let an appended `Z` replace it. */
+const ZONE = /Z$|UT|GMT|[ECMP][SD]T|\s[+-]\d|:\d\d(?:\.\d+)?(?: ?[AP]M)?[+-]\d/i;
 
 /** Parses epoch milliseconds, or Kafka's `YYYY-MM-DDTHH:mm:SS.sss`. A time without a zone is UTC. */
 export function parseDatetime(text: string): number {

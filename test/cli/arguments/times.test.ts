@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { parseDatetime, parseSince } from '../../../src/cli/times.ts';
 
 const NOW_MS = Date.UTC(2026, 10, 20, 12);
@@ -28,6 +28,9 @@ describe.each(Object.entries({ parseDatetime, parseSince }))('%s', (_, parse) =>
     ['2026-01-01 03:00:00-05', Date.UTC(2026, 0, 1, 8)],
     ['2026-01-01 03:00:00.5 +1:00', Date.UTC(2026, 0, 1, 2, 0, 0, 500)],
     ['2026-01-01 03:00:00 GMT+1', Date.UTC(2026, 0, 1, 2)],
+    ['2026-01-01 03:00:00  gmt+1', Date.UTC(2026, 0, 1, 2)],
+    ['2026-01-01 3:00 pm -05', Date.UTC(2026, 0, 1, 20)],
+    ['Thu Jan 1 03:00:00 2026 +0100', Date.UTC(2026, 0, 1, 2)],
     ['Thu Jan 1 03:00:00 EST 2026', Date.UTC(2026, 0, 1, 8)],
     ['Thu Jan 01 2026 03:00:00 GMT+0100 (CET)', Date.UTC(2026, 0, 1, 2)],
   ])('accepts %s', (text, timeMs) => expect(parse(text, NOW_MS)).toBe(timeMs));
@@ -59,4 +62,13 @@ describe('parseSince', () => {
     }
     expect(() => parseSince('P1M', NOW_MS)).toThrow('invalid duration');
   });
+});
+
+it.each([
+  ['01-01-2026', Date.UTC(2026, 0, 1)],
+  ['03:00 2026-01-01', Date.UTC(2026, 0, 1, 3)],
+])('parseDatetime takes no dash in %s for a zone', (text, timeMs) => {
+  vi.stubEnv('TZ', 'America/New_York');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  expect(parseDatetime(text)).toBe(timeMs);
 });
