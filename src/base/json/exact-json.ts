@@ -16,8 +16,11 @@ export class JsonText {
 
 export type Replacer = (name: string, value: unknown) => unknown;
 
-/** Matches text that may contain a number that a double cannot hold: over 15 digits, or a large exponent. */
-export const LONG_NUMBER: RegExp = /[\d.]{16}|\d[eE][+-]?\d{3}/;
+/**
+ * Matches text that may contain a number that a double cannot hold: over 15 digits, or a large exponent. The repetition
+ * is written out, which lets V8 skip ahead. With `{16}`, the pattern takes as long as `JSON.parse`.
+ */
+export const LONG_NUMBER: RegExp = new RegExp(`${'[\\d.]'.repeat(16)}|\\d[eE][+-]?\\d{3}`);
 /** Matches text that may contain an integer outside the safe range. */
 const LONG_INTEGER = /(?<![\d."])\d{16,}(?![\d."eE])/;
 const LONG_INTEGER_DIGITS_MIN = 16;

@@ -3,6 +3,7 @@
  * Integers beyond 2^53 keep all their digits.
  */
 
+import { mayHaveLongInteger } from '../../base/json/exact-json.ts';
 import { parsePlainJson } from '../../base/json/plain-json.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import { withNumberAsText } from '../../client/copy/dead-letter-headers.ts';
@@ -105,7 +106,7 @@ function parseData(text: string): Data {
   // `trimStart` also removes a byte-order mark.
   const json = text.trimStart();
   try {
-    if (!/\d{16}/.test(json)) return JSON.parse(json) as Data;
+    if (!mayHaveLongInteger(json)) return JSON.parse(json) as Data;
     return parsePlainJson(json, (number) => numberIn(number.text) ?? number.value) as Data;
   } catch {
     return text;
