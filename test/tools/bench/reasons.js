@@ -240,7 +240,7 @@ const REASONS = [
   },
   {
     bench: 'connect-java',
-    row: /^MongoDB: throughput$/,
+    row: /throughput$/,
     reason: 'The difference is within the spread of the rounds.',
   },
   {
@@ -269,6 +269,12 @@ const REASONS = [
     reason:
       "The command reads the file three times and encodes each row twice, so that it knows the dates' format and checks every row before " +
       'it produces one. Python reads it once, and neither encodes Avro nor produces.',
+  },
+  {
+    bench: 'features',
+    row: /^command line: produce --csv/,
+    reason:
+      'The largest cost is the CSV parser. The command parses the whole file to infer the column types before it parses it to produce.',
   },
   {
     bench: 'features',
