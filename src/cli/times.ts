@@ -4,15 +4,9 @@ import { parseDurationMs } from '../base/text/java-duration.ts';
 import { tryParseShortDuration } from '../base/text/short-duration.ts';
 import { UserError } from '../base/user-error.ts';
 
-/** Matches a zone's name or offset. `Date` would let an appended `Z` replace it. */
-const ZONE = /Z$|UT|GMT|[ECMP][SD]T|\s[+-]\d|:\d\d(?:\.\d+)?(?: ?[AP]M)?[+-]\d/i;
-
 /** Parses epoch milliseconds, or Kafka's `YYYY-MM-DDTHH:mm:SS.sss`. A time without a zone is UTC. */
 export function parseDatetime(text: string): number {
-  const isDateAlone = /^[0-9]{4}-[0-9]{2}-[0-9]{2}$/.test(text);
-  const timeMs = /^[0-9]{5,}$/.test(text)
-    ? Number(text)
-    : parseAnyDate(ZONE.test(text) || isDateAlone ? text : `${text}Z`);
+  const timeMs = /^[0-9]{5,}$/.test(text) ? Number(text) : parseAnyDate(text, 'Z');
   if (Number.isNaN(timeMs)) {
     throw new UserError(`invalid time "${text}": use 2026-11-20T12:00:00.000 or milliseconds`);
   }

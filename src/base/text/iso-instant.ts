@@ -15,11 +15,24 @@ const LATE_DAY = /(?<!\d)(?:29|30|31)(?!\d)/g;
 const MIDDLE_DAY = 15;
 const DAY_MS = 86_400_000;
 const DATE_LENGTH_MAX = 200;
+/** Matches a zone's name or offset. `Date` would let an appended `Z` replace it. */
+const ZONE = /Z$|UT|GMT|[ECMP][SD]T|\s[+-]\d|:\d\d(?:\.\d+)?(?: ?[AP]M)?[+-]\d/i;
+/** Go prints China's time with `+0800 CST`. `Date` would prefer the name, and take it for America's. */
+const NAME_AFTER_OFFSET =
+  /(?<=:\d\d(?:\.\d+)?(?: ?[AP]M)? *[+-][\d:]+) +(?:[ECMP][SD]T\b|[A-Z]{3,5}$)/i;
+/** `Date` needs the minutes of an ISO time's offset. */
+const AFTER_OFFSET_HOURS = /(?<=\dT[\d:.]+[+-]\d\d)$/i;
 
-/** Like `Date.parse`, but returns NaN for a day that does not exist, and for text without a year, such as `1.5`. */
-export function parseAnyDate(text: string): number {
+/**
+ * Like `Date.parse`, but returns NaN for a day that does not exist, and for text without a year, such as `1.5`.
+ *
+ * @param defaultZone The zone of a time that names none. If it is empty, that time is local.
+ */
+export function parseAnyDate(given: string, defaultZone: '' | 'Z' = ''): number {
+  if (given.length > DATE_LENGTH_MAX) return Number.NaN;
+  const text = withOneZone(given, defaultZone);
   const timeMs = Date.parse(text);
-  if (text.length > DATE_LENGTH_MAX || !hasYear(text, timeMs)) return Number.NaN;
+  if (!hasYear(text, timeMs)) return Number.NaN;
   for (const { 0: digits, index } of text.matchAll(LATE_DAY)) {
     // Replacing the number shows whether it is the day, and gives a time in the intended month, whatever the zone.
     const date = new Date(`${text.slice(0, index)}${MIDDLE_DAY}${text.slice(index + 2)}`);
@@ -29,6 +42,14 @@ export function parseAnyDate(text: string): number {
     if (date.getUTCDate() !== day) return Number.NaN;
   }
   return timeMs;
+}
+
+/** `Date` ignores text in parentheses, even if that is the only zone. Of several zones, it applies the last. */
+function withOneZone(given: string, defaultZone: string): string {
+  const outside = given.replace(/ *\(.*\)/, '');
+  const text = ZONE.test(outside) ? outside : given.replace(/[()]/g, ' ');
+  if (!ZONE.test(text)) return INSTANT.test(text) ? text : text + defaultZone;
+  return text.replace(NAME_AFTER_OFFSET, '').replace(AFTER_OFFSET_HOURS, ':00');
 }
 
 /** A year has four digits, or is one of three parts, as in `11/20/26`. V8 puts a date without one into 2001. */

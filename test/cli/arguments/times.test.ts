@@ -14,7 +14,9 @@ describe.each(Object.entries({ parseDatetime, parseSince }))('%s', (_, parse) =>
     'last 5',
     'Fri Nov 20',
     'Nov 20 12:00 +0100',
-  ])('rejects %s, which `Date` would turn into another day', (text) =>
+    '2026-01-01 03:00:00 (CET)',
+    '2026-01-01 03:00:00 (Eastern Standard Time)',
+  ])('rejects %s, which `Date` would turn into another time', (text) =>
     expect(() => parse(text, NOW_MS)).toThrow('invalid time'),
   );
 
@@ -33,6 +35,17 @@ describe.each(Object.entries({ parseDatetime, parseSince }))('%s', (_, parse) =>
     ['Thu Jan 1 03:00:00 2026 +0100', Date.UTC(2026, 0, 1, 2)],
     ['Thu Jan 1 03:00:00 EST 2026', Date.UTC(2026, 0, 1, 8)],
     ['Thu Jan 01 2026 03:00:00 GMT+0100 (CET)', Date.UTC(2026, 0, 1, 2)],
+    ['2026-01-01T03:00:00.000-05', Date.UTC(2026, 0, 1, 8)],
+    ['2026-01-01 11:00:00 +0800 CST', Date.UTC(2026, 0, 1, 3)],
+    ['2026-01-01 03:00:00.5 -0400 CDT', Date.UTC(2026, 0, 1, 7, 0, 0, 500)],
+    ['2026-01-01 03:00:00 +0100 CET', Date.UTC(2026, 0, 1, 2)],
+    ['2026-01-01 06:00:00 +0300 +03', Date.UTC(2026, 0, 1, 3)],
+    ['2026-01-01 09:00:00 +0545 +0545', Date.UTC(2026, 0, 1, 3, 15)],
+    ['Thu Jan 1 11:00:00 +08:00 CST 2026', Date.UTC(2026, 0, 1, 3)],
+    ['03:00 01-01-2026 EST', Date.UTC(2026, 0, 1, 8)],
+    ['2026-01-01 (EST)', Date.UTC(2026, 0, 1, 5)],
+    ['2026-01-01 03:00:00 (EST)', Date.UTC(2026, 0, 1, 8)],
+    ['2026-01-01 03:00:00 (UTC+01:00)', Date.UTC(2026, 0, 1, 2)],
   ])('accepts %s', (text, timeMs) => expect(parse(text, NOW_MS)).toBe(timeMs));
 });
 
@@ -67,7 +80,8 @@ describe('parseSince', () => {
 it.each([
   ['01-01-2026', Date.UTC(2026, 0, 1)],
   ['03:00 2026-01-01', Date.UTC(2026, 0, 1, 3)],
-])('parseDatetime takes no dash in %s for a zone', (text, timeMs) => {
+  ['2026-01-01 03:00 (UTC)', Date.UTC(2026, 0, 1, 3)],
+])('parseDatetime reads %s as UTC, whatever the local zone', (text, timeMs) => {
   vi.stubEnv('TZ', 'America/New_York');
   onTestFinished(() => void vi.unstubAllEnvs());
   expect(parseDatetime(text)).toBe(timeMs);
