@@ -1,7 +1,7 @@
 /** Finds out whether a service's commands start a server. */
 import { anyOf } from '../../base/text/any-of.ts';
 import type { ComposeService } from './file/service.ts';
-import { commandLines } from './script-commands.ts';
+import { commandLines, scriptCommands } from './script-commands.ts';
 import { scriptText } from './script-text.ts';
 
 const START_SCRIPT = anyOf(
@@ -13,6 +13,8 @@ const START_SCRIPT = anyOf(
 /** The arguments of a client are data, such as a topic's name. */
 const CLIENT_LINE =
   /^ ?(?:\S*\/)?(?:kafka-(?:topics|configs|acls|cons)|rpk (?:topic|group)|k(?:afka)?cat ).*/gm;
+/** These programs print a message, unless they write it to a file. */
+const PRINTS = /^(?:echo|printf)$/;
 const BROKER_VARIABLE = /^(?:KAFKA_(?:CFG_)?)?(?:ADVERTISED_(?:LISTENERS|HOST)|PROCESS_ROLES)/;
 
 /** @param lines One line for each command. */
@@ -29,7 +31,10 @@ export function hasBrokerVariables({ environment }: ComposeService): boolean {
  * a template, so in a service with a server's ports or variables, its mention is enough.
  */
 export function startLines(service: ComposeService): string {
-  const lines = commandLines(service);
   const isLikeServer = service.ports.length > 0 || hasBrokerVariables(service);
-  return isLikeServer ? `${lines}\n${scriptText(service)}` : lines;
+  if (isLikeServer) return `${commandLines(service)}\n${scriptText(service)}`;
+  return scriptCommands(service)
+    .filter(({ words, redirects }) => redirects.length > 0 || !PRINTS.test(words[0] ?? ''))
+    .map((it) => it.words.join(' '))
+    .join('\n');
 }

@@ -110,6 +110,9 @@ it.each([
   ['kafka-topics --create --topic connect-distributed', 'set-up'],
   ['for T in game-server-started; do echo $$T; kafka-topics --create --topic $$T; done', 'set-up'],
   ['cat /etc/kafka/connect-standalone.properties; kafka-topics --list', 'set-up'],
+  ['echo "Creating the topics for connect-distributed"; kafka-topics --list', 'set-up'],
+  ['printf "Topics for\\n\nkafka-server-start"; kafka-topics --list', 'set-up'],
+  ['echo /etc/confluent/docker/run > /tmp/a; sh /tmp/a & kafka-topics --list', 'server'],
   ['kafka-topics --list; /opt/kafka/bin/connect-distributed.sh /a', 'server'],
   ['A=/etc/confluent/docker/run; A+=" "; $$A & kafka-topics --list', 'server'],
 ])('takes the role of %j from the commands that it runs', (script, role) => {
