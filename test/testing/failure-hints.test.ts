@@ -32,13 +32,25 @@ async function start(options: Options = {}): Promise<TestBroker> {
   return kafka;
 }
 
+/** Some programs leave their consumers running. KafkaJS would reconnect them to the next broker that gets the port. */
+async function runProgram(name: string, { bootstrapServers }: TestBroker): Promise<void> {
+  const client = kafkaAt(bootstrapServers);
+  const newConsumer = client.consumer.bind(client);
+  client.consumer = (options: object) => {
+    const consumer = newConsumer(options);
+    onTestFinished(() => consumer.disconnect());
+    return consumer;
+  };
+  await programs[name](client);
+}
+
 function causesIn(report: string): string[] {
   return report.split('\nPossible causes:\n  ')[1]?.split('\n  ') ?? [];
 }
 
 async function causesOf(name: string, options: Options = {}): Promise<string[]> {
   const kafka = await start(options);
-  await programs[name](kafkaAt(kafka.bootstrapServers)).catch((error: Error) => {
+  await runProgram(name, kafka).catch((error: Error) => {
     if (name !== 'invalidConfig') throw error;
   });
   return causesIn(kafka.report());
@@ -301,6 +313,6 @@ it.each<[string, Options, (port: number) => Socket[], RegExp]>([
 it('names a late second member in a group whose offsets the test has set', async () => {
   const kafka = await start({ topics: { invoices: {} } });
   await kafka.group('billing').reset({ topics: ['invoices'] });
-  await programs.twoMembers(kafkaAt(kafka.bootstrapServers));
+  await runProgram('twoMembers', kafka);
   expect(causesIn(kafka.report())).toEqual([expect.stringContaining('joined the new group')]);
 });
