@@ -17,7 +17,8 @@ import { runCommand } from '../run-command.ts';
 type Cluster = { kafka: TestBroker; client: Client; admin: Admin };
 
 const DAY_MS = 86_400_000;
-const NOW_MS = Date.now();
+/** Leaves room for later timestamps. After a jump of the clock, future ones count as the present, and roll no segment. */
+const RECENT_MS = Date.now() - 60_000;
 const COMPACTION = [
   ['cleanup.policy', 'compact'],
   ['segment.ms', '1000'],
@@ -49,7 +50,7 @@ async function mirror(...words: string[]): Promise<string> {
 }
 
 /** Writes `key=value` entries. A key alone is a tombstone. */
-function write({ kafka }: Cluster, topic: string, entries: string, timestamp = NOW_MS) {
+function write({ kafka }: Cluster, topic: string, entries: string, timestamp = RECENT_MS) {
   const records = entries.split(' ').map((it) => it.split('='));
   return kafka.produce(
     topic,
@@ -59,7 +60,7 @@ function write({ kafka }: Cluster, topic: string, entries: string, timestamp = N
 
 describe('a copy', () => {
   it('keeps records that are older than the retention of the target', async () => {
-    await write(source, 'old', 'a=1 b=2', NOW_MS - 30 * DAY_MS);
+    await write(source, 'old', 'a=1 b=2', RECENT_MS - 30 * DAY_MS);
     expect(await mirror('old')).toBe('copied 2 records of old\n');
     await target.kafka.time.advance('10m');
     expect(await target.kafka.records('old')).toHaveLength(2);
@@ -83,7 +84,7 @@ describe('a copy', () => {
       value: Buffer.from('2'),
       headers: [],
       partition: 0,
-      timestampMs: NOW_MS,
+      timestampMs: RECENT_MS,
     });
     await write(source, 'held', 'c=3 d=4');
     await expect(mirror('held', '--wait', '0s')).rejects.toThrow(
@@ -198,16 +199,24 @@ describe('mirror --verify', () => {
   });
 
   it('compares headers and timestamps', async () => {
-    await source.kafka.produce('headers', { value: 'a', headers: { h: '1' }, timestamp: NOW_MS });
-    await target.kafka.produce('headers', { value: 'a', headers: { h: '2' }, timestamp: NOW_MS });
+    await source.kafka.produce('headers', {
+      value: 'a',
+      headers: { h: '1' },
+      timestamp: RECENT_MS,
+    });
+    await target.kafka.produce('headers', {
+      value: 'a',
+      headers: { h: '2' },
+      timestamp: RECENT_MS,
+    });
     await expect(mirror('headers', '--verify')).rejects.toThrow('differs in its headers');
     await write(source, 'times', 'a=1');
-    await write(target, 'times', 'a=1', NOW_MS - 1);
+    await write(target, 'times', 'a=1', RECENT_MS - 1);
     await expect(mirror('times', '--verify')).rejects.toThrow('differs in its timestamp');
   });
 
   it('compares only the copied range, after the source has gained and deleted records', async () => {
-    await write(source, 'moving', 'old=0', NOW_MS - DAY_MS);
+    await write(source, 'moving', 'old=0', RECENT_MS - DAY_MS);
     await write(source, 'moving', 'a=1 a=1 a=1 b=2');
     await expect(mirror('moving', '--verify')).rejects.toThrow('your cluster has no topic moving');
     await mirror('moving', '--since', '2h');
@@ -250,8 +259,8 @@ describe('mirror --verify', () => {
     await source.admin.topics.createOne({ name, partitions: 1, configs: [...COMPACTION] });
     await write(source, name, 'a=1 b=1');
     await mirror(name);
-    await write(target, name, 'b=2', NOW_MS + 2000);
-    await write(target, name, 'z=1', NOW_MS + 4000);
+    await write(target, name, 'b=2', RECENT_MS + 2000);
+    await write(target, name, 'z=1', RECENT_MS + 4000);
     await target.kafka.time.advance('10m');
     expect((await target.kafka.records(name)).map((it) => it.offset)).toEqual([0, 2, 3]);
     expect(await mirror(name, '--verify')).toContain(`verified 2 records of ${name}`);
@@ -267,8 +276,8 @@ describe('mirror --verify', () => {
     await mirror('compacted');
     await write(target, 'stale', `${entries.replace(' k=2', '')} a=3`);
     await expect(mirror('stale', '--verify')).rejects.toThrow('is missing in your copy');
-    for (const name of ['compacted', 'stale']) await write(source, name, 'a=3', NOW_MS + 2000);
-    await write(source, 'compacted', 'z=1', NOW_MS + 4000);
+    for (const name of ['compacted', 'stale']) await write(source, name, 'a=3', RECENT_MS + 2000);
+    await write(source, 'compacted', 'z=1', RECENT_MS + 4000);
     await source.kafka.time.advance('10m');
     expect(await source.kafka.records('compacted')).toHaveLength(keys.length + 1);
     expect(await mirror('compacted', '--verify')).toMatch(/^verified/);
