@@ -20,11 +20,13 @@ const ZONE = /Z$|UT|GMT|[ECMP][SD]T|\s[+-]\d|:\d\d(?:\.\d+)?(?: ?[AP]M)?[+-]\d/i
 /** Go prints China's time with `+0800 CST`. `Date` would prefer the name, and take it for America's. */
 const NAME_AFTER_OFFSET =
   /(?<=:\d\d(?:\.\d+)?(?: ?[AP]M)? *[+-][\d:]+) +(?:[ECMP][SD]T\b|[A-Z]{3,5}$)/i;
+/** `Date` takes these names for America's, but China, Cuba and the Philippines use them too. */
+export const AMBIGUOUS_ZONE: RegExp = /(?<![a-z])(?:C[SD]T|PST)(?![a-z])/i;
 /** `Date` needs the minutes of an ISO time's offset. */
 const AFTER_OFFSET_HOURS = /(?<=\dT[\d:.]+[+-]\d\d)$/i;
 
 /**
- * Like `Date.parse`, but returns NaN for a day that does not exist, and for text without a year, such as `1.5`.
+ * Like `Date.parse`, but returns NaN for a day that does not exist, for an ambiguous zone, and for text without a year, such as `1.5`.
  *
  * @param defaultZone The zone of a time that names none. If it is empty, that time is local.
  */
@@ -32,7 +34,7 @@ export function parseAnyDate(given: string, defaultZone: '' | 'Z' = ''): number 
   if (given.length > DATE_LENGTH_MAX) return Number.NaN;
   const text = withOneZone(given, defaultZone);
   const timeMs = Date.parse(text);
-  if (!hasYear(text, timeMs)) return Number.NaN;
+  if (!hasYear(text, timeMs) || AMBIGUOUS_ZONE.test(text)) return Number.NaN;
   for (const { 0: digits, index } of text.matchAll(LATE_DAY)) {
     // Replacing the number shows whether it is the day, and gives a time in the intended month, whatever the zone.
     const date = new Date(`${text.slice(0, index)}${MIDDLE_DAY}${text.slice(index + 2)}`);
