@@ -56,9 +56,11 @@ export function scriptCommands(service: ComposeService): ScriptCommand[] {
 
 /** Returns a line for each command that a service runs, without the scripts that `sh -c` or `eval` is given. */
 export function commandLines(service: ComposeService): string {
-  return scriptCommands(service)
-    .map((it) => it.words.join(' '))
-    .join('\n');
+  return linesOf(scriptCommands(service));
+}
+
+export function linesOf(commands: readonly ScriptCommand[]): string {
+  return commands.map((it) => it.words.join(' ')).join('\n');
 }
 
 function concatenations(starts: Words, ends: Words): Words {

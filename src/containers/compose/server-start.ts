@@ -1,7 +1,7 @@
 /** Finds out whether a service's commands start a server. */
 import { anyOf } from '../../base/text/any-of.ts';
 import type { ComposeService } from './file/service.ts';
-import { commandLines, scriptCommands } from './script-commands.ts';
+import { linesOf, scriptCommands } from './script-commands.ts';
 import { scriptText } from './script-text.ts';
 
 const START_SCRIPT = anyOf(
@@ -13,8 +13,9 @@ const START_SCRIPT = anyOf(
 /** The arguments of a client are data, such as a topic's name. */
 const CLIENT_LINE =
   /^ ?(?:\S*\/)?(?:kafka-(?:topics|configs|acls|cons)|rpk (?:topic|group)|k(?:afka)?cat ).*/gm;
-/** These programs print a message, unless they write it to a file. */
+/** These programs print a message, unless they write it to a file or a shell. */
 const PRINTS = /^(?:echo|printf)$/;
+const SHELL = /^(?:\S*\/)?(?:ba|da|a)?sh$/;
 const BROKER_VARIABLE = /^(?:KAFKA_(?:CFG_)?)?(?:ADVERTISED_(?:LISTENERS|HOST)|PROCESS_ROLES)/;
 
 /** @param lines One line for each command. */
@@ -31,10 +32,12 @@ export function hasBrokerVariables({ environment }: ComposeService): boolean {
  * a template, so in a service with a server's ports or variables, its mention is enough.
  */
 export function startLines(service: ComposeService): string {
-  const isLikeServer = service.ports.length > 0 || hasBrokerVariables(service);
-  if (isLikeServer) return `${commandLines(service)}\n${scriptText(service)}`;
-  return scriptCommands(service)
-    .filter(({ words, redirects }) => redirects.length > 0 || !PRINTS.test(words[0] ?? ''))
-    .map((it) => it.words.join(' '))
-    .join('\n');
+  const commands = scriptCommands(service);
+  const lines = linesOf(commands);
+  if (service.ports.length > 0 || hasBrokerVariables(service))
+    return `${lines}\n${scriptText(service)}`;
+  if (commands.some((it) => !it.isFollowed && SHELL.test(it.words[0] ?? ''))) return lines;
+  return linesOf(
+    commands.filter(({ words, redirects }) => redirects.length > 0 || !PRINTS.test(words[0] ?? '')),
+  );
 }

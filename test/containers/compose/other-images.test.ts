@@ -113,6 +113,7 @@ it.each([
   ['echo "Creating the topics for connect-distributed"; kafka-topics --list', 'set-up'],
   ['printf "Topics for\\n\nkafka-server-start"; kafka-topics --list', 'set-up'],
   ['echo /etc/confluent/docker/run > /tmp/a; sh /tmp/a & kafka-topics --list', 'server'],
+  ['echo /etc/confluent/docker/run | bash -e & kafka-topics --list', 'server'],
   ['kafka-topics --list; /opt/kafka/bin/connect-distributed.sh /a', 'server'],
   ['A=/etc/confluent/docker/run; A+=" "; $$A & kafka-topics --list', 'server'],
 ])('takes the role of %j from the commands that it runs', (script, role) => {
