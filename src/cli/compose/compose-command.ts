@@ -19,7 +19,7 @@ export function addCompose(program: Command): void {
     )
     .option(
       '--replace <service>',
-      'replace a Debezium broker that already has data; may be repeated',
+      'replace a broker that keeps its image for its data; may be repeated',
     )
     .option(
       '--short-waits',

@@ -1,11 +1,12 @@
-/** Plans a project's services, and leaves Debezium's brokers as the daemon's containers and volumes show them to have run. */
+/** Plans a project's services, and leaves its brokers as the daemon's containers and volumes show them to have run. */
 import { UserError } from '../../base/user-error.ts';
 import {
   findUnversionedClusters,
   separateClustersText,
 } from '../../containers/compose/debezium-broker.ts';
 import { removeCommands } from '../../containers/docker/advice.ts';
-import { keptServices } from '../../containers/docker/compose-arguments.ts';
+import { createsContainers, keptServices } from '../../containers/docker/compose-arguments.ts';
+import { affectedServices } from '../../containers/docker/data-guard.ts';
 import { listVolumes } from '../../containers/docker/docker-cli.ts';
 import {
   hasEarlierData,
@@ -39,6 +40,7 @@ export async function planServices(invocation: Invocation): Promise<PlannedServi
   const first = plan();
   const forced = args.options.get('replace') ?? [];
   checkReplaceable(forced, first);
+  await checkReadable(invocation, first);
   const candidates = first.filter((it) => isNewlyReplaced(it) && !forced.includes(it.name));
   const clusters = findUnversionedClusters(first.filter(({ component }) => component === 'broker'));
   const volumes =
@@ -73,6 +75,30 @@ function checkReplaceable(names: readonly string[], plans: readonly ServicePlan[
   throw new UserError(
     `cannot replace ${refused}, because ${reason ?? 'it is no Kafka service of this project'}`,
   );
+}
+
+/** A service that cannot be read keeps its image. That must not take a broker away from the records that Odradek has for it. */
+async function checkReadable(
+  { args, project, containers, advice }: Invocation,
+  plans: readonly ServicePlan[],
+): Promise<void> {
+  const unread = plans.find(({ component, errors }) => component !== null && errors.length > 0);
+  if (unread === undefined || !createsContainers(args)) return;
+  const kept = keptServices(args, project);
+  const volumes = await listVolumes();
+  const switched = affectedServices(args, project, plans).filter(
+    (it) =>
+      it.component === 'broker' &&
+      it.replacement === undefined &&
+      !kept.includes(it.name) &&
+      hasRunAsOdradek(it, project, containers, volumes),
+  );
+  if (switched.length > 0)
+    throw new UserError(
+      `${unread.errors[0]!.message}\n${args.command} was not run, because ${switched[0]!.name} would get its own image, ` +
+        "which does not read Odradek's records. Correct that, or go on without them:\n" +
+        `    ${advice.withOption('--keep', namesOf(switched))}`,
+    );
 }
 
 /** Returns the line that says how to replace the brokers which keep their image for their earlier data. */

@@ -160,8 +160,20 @@ function hostsOf(
 function isServer(service: ComposeService): boolean {
   if (service.isBuilt || imageOf(service) === null) return false;
   if (scriptText(service) === '' || service.errors.length > 0) return true;
-  if (startsServer(startLines(service))) return true;
+  return startsServer(startLines(service)) || servesPorts(service);
+}
+
+function servesPorts(service: ComposeService): boolean {
   return service.ports.length > 0 && !KAFKA_TOOL.test(commandLines(service));
+}
+
+/** Returns whether only the value of a variable shows that a service is a server. */
+export function isServerByVariable(service: ComposeService): boolean {
+  return (
+    startsServer(commandLines(service)) &&
+    !startsServer(scriptText(service)) &&
+    !servesPorts(service)
+  );
 }
 
 function isSetUp(

@@ -1,13 +1,16 @@
-/** Groups the brokers of a project into clusters, and gives those that shared a ZooKeeper a KRaft quorum. */
+/**
+ * Groups the brokers of a project into clusters, and gives those that shared a ZooKeeper a KRaft quorum. What it finds in
+ * scripts decides a broker's image, so a change to that hides stored records: neither image reads those of the other.
+ */
 import type { HostAndPort } from '../../protocol/config/endpoints.ts';
 import { isLoopback } from '../../services/client-listener.ts';
 import { addressedHosts, type PlannedService } from '../compose/roles.ts';
-import { commandLines } from '../compose/script-commands.ts';
-import { peerListsOf } from '../compose/script-text.ts';
+import { peerListsOf, scriptText } from '../compose/script-text.ts';
 import { imageOf } from '../compose/service-image.ts';
 import { entriesOf, hostOf, listenerNameOf, protocolsOf } from '../image/container-listeners.ts';
 import { parseServers, parseZookeeperConnect } from '../image/server-list.ts';
 import { CONTROLLER_PORT_BASE } from '../image/zookeeper-cluster.ts';
+import { ZOOKEEPER_VARIABLES } from '../stack/services/service-settings.ts';
 import { zookeeperPortOf } from '../stack/services/zookeeper.ts';
 
 type Services = readonly PlannedService[];
@@ -29,6 +32,18 @@ export function settingOf({ environment }: PlannedService, name: string): string
 /** Returns `zookeeper.connect`, or the empty string for a broker that uses KRaft. */
 export function zookeeperConnectOf(broker: PlannedService): string {
   return settingOf(broker, 'PROCESS_ROLES') ? '' : settingOf(broker, 'ZOOKEEPER_CONNECT');
+}
+
+/** Returns whether a client has no other way to the brokers than ZooKeeper, as the tools of Kafka 2 and old registries. */
+export function needsZookeeper(
+  client: PlannedService,
+  script: string = scriptText(client),
+): boolean {
+  const { environment } = client;
+  const hasOnlyOld = [...ZOOKEEPER_VARIABLES].some(
+    ([name, successor]) => environment.get(name) && !environment.get(successor),
+  );
+  return hasOnlyOld || /\bkafka-[\w.-]+\s(?:.|\\\n)*--zookeeper\b/.test(script);
 }
 
 /** Two servers belong together if one names the other as its ZooKeeper, a controller, a seed or a member of its ensemble. */
@@ -162,7 +177,7 @@ function imageIsUnknown(broker: PlannedService): boolean {
 }
 
 function peerAddresses(broker: PlannedService): HostAndPort[] {
-  const seeds = /(?:--seeds|\s-s)[= ](\S+)/.exec(commandLines(broker))?.[1];
+  const seeds = /(?:--seeds|\s-s)[=\s]+["']?([^\s"']+)/.exec(scriptText(broker))?.[1];
   const lists = [
     zookeeperConnectOf(broker),
     settingOf(broker, 'CONTROLLER_QUORUM_VOTERS'),

@@ -1,17 +1,21 @@
 /**
- * Finds the projects that already use Debezium's broker. Its containers and volumes hold real Kafka's data, so
- * replacing that image unasked would take the topics from a project that has worked.
+ * Finds the projects that already use a broker which kept its image in an earlier release. Its containers and volumes hold
+ * real Kafka's data, so replacing that image unasked would take the topics from a project that has worked.
  */
 import { readdirSync } from 'node:fs';
 import type { ComposeProject } from '../compose/file/project.ts';
+import { isServerByVariable } from '../compose/roles.ts';
 import { DEBEZIUM_KAFKA } from '../image/images.ts';
 import type { ProjectContainer } from './docker-cli.ts';
 import { sourceOf } from './kafka-data.ts';
 import { ownVolumeName } from './override-file.ts';
 import type { ServicePlan } from './project-plan.ts';
 
-export function isNewlyReplaced({ image, declaredImage, replacement }: ServicePlan): boolean {
-  return replacement !== undefined && declaredImage === undefined && DEBEZIUM_KAFKA.test(image);
+export function isNewlyReplaced(plan: ServicePlan): boolean {
+  const { image, declaredImage, component, replacement } = plan;
+  if (replacement === undefined) return false;
+  const isDebezium = declaredImage === undefined && DEBEZIUM_KAFKA.test(image);
+  return isDebezium || (component === 'broker' && isServerByVariable(plan));
 }
 
 /** `volumes` has the names of the daemon's volumes. A service that has run as Odradek goes on doing so. */

@@ -15,6 +15,7 @@ import {
   findOutsidePeer,
   innerAddresses,
   isIndispensable,
+  needsZookeeper,
   quorumVariables,
   withDependencies,
   zookeeperConnectOf,
@@ -174,7 +175,9 @@ class StackPlan {
     if (used.length === 0) this.keep(client, 'it uses no broker of this project');
     if (real !== undefined) this.keep(client, `its broker ${real.name} keeps its image`);
     const { environment } = client;
-    const cluster = used.find((it) => findsBrokersIn(it, client));
+    const cluster = used.find(
+      (it) => findsBrokersIn(it, client) || findsBrokersIn(it, client, commandLines(client)),
+    );
     const addresses = cluster === undefined ? '' : innerAddresses(cluster, client).join();
     if (cluster !== undefined && this.components.get(client) === 'set-up')
       this.addVariables(client, { KAFKA_BOOTSTRAP_SERVERS: addresses });
@@ -234,15 +237,14 @@ class StackPlan {
   }
 }
 
-/** Returns whether a service has no other way to the brokers than ZooKeeper, as the tools of Kafka 2 and old registries. */
-function findsBrokersIn({ zookeepers, brokers }: Cluster, service: PlannedService): boolean {
-  const { environment } = service;
-  const hasOnlyOld = [...ZOOKEEPER_VARIABLES].some(
-    ([name, successor]) => environment.get(name) && !environment.get(successor),
-  );
+function findsBrokersIn(
+  { zookeepers, brokers }: Cluster,
+  service: PlannedService,
+  script?: string,
+): boolean {
   return (
     !brokers.includes(service) &&
-    (hasOnlyOld || /\bkafka-[\w.-]+ .*--zookeeper\b/.test(commandLines(service))) &&
+    needsZookeeper(service, script) &&
     zookeepers.some((it) => names(service, it))
   );
 }

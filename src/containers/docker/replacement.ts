@@ -21,7 +21,7 @@ import { redpandaOptions } from '../image/redpanda-options.ts';
 import { findUnreadBrokerFile, findUnreadServiceFile } from '../image/unread-files.ts';
 import { INIT_SCRIPT } from '../image/wurstmeister-variables.ts';
 import { zookeeperPortOf } from '../stack/services/zookeeper.ts';
-import { settingOf, zookeeperConnectOf } from './clusters.ts';
+import { needsZookeeper, settingOf, zookeeperConnectOf } from './clusters.ts';
 import { brokerData, isBelow, type KafkaData, NO_DATA, zookeeperData } from './kafka-data.ts';
 import { type ImageContents, ProgramCheck } from './program-check.ts';
 import type { StackComponent } from './stack-components.ts';
@@ -40,7 +40,7 @@ export type Replacement = {
   readonly removed?: Words;
 };
 
-/** The image of 1.0.0 lacked these programs. A broker that runs one keeps its own image, which can read its records. */
+/** The image of 1.0.0 lacked these programs. The brokers that kept their own image for that have records which only it reads. */
 const LATER_PROGRAM = /\/kafka-(?:run-class|streams-application-reset)(?:\.sh)?$/;
 const TITLES: Readonly<Record<StackComponent, string>> = {
   broker: 'broker',
@@ -96,7 +96,7 @@ function replace(
   given: PlannedService,
   component: StackComponent,
   image: Image,
-  contents: ImageContents,
+  all: ImageContents,
 ): Replacement | string {
   const data = component === 'broker' ? brokerData(given, image) : NO_DATA;
   const mounts = new Map([...given.mounts].filter(([target]) => !data.mounts.has(target)));
@@ -104,10 +104,10 @@ function replace(
   const { words, fields } = commandFor(service, image);
   // Only Redpanda's image has an `rpk` that could do better than ours.
   const rpkCheck = image.kind === 'redpanda' && component !== 'broker' ? 'all' : 'none';
-  const programs = [...contents.programs].filter(
-    (it) => component !== 'broker' || !LATER_PROGRAM.test(it),
-  );
-  const check = new ProgramCheck(service, { ...contents, programs: new Set(programs) }, rpkCheck);
+  const decidesBroker = component === 'broker' || needsZookeeper(given);
+  const programs = [...all.programs].filter((it) => !(decidesBroker && LATER_PROGRAM.test(it)));
+  const contents = { ...all, programs: new Set(programs) };
+  const check = new ProgramCheck(service, contents, rpkCheck);
   const { stopHooks = [] } = service;
   const missing = [
     words,

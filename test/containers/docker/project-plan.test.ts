@@ -244,6 +244,43 @@ it('keeps the brokers that a real tool must find in ZooKeeper', () => {
   );
 });
 
+const REAL_FOR_INIT = 'kept: init finds the brokers in ZooKeeper';
+
+it.each([
+  ['Z="--zookeeper zookeeper:2181"\nkafka-topics $$Z --list | python3', BROKER],
+  ['Z=(--zookeeper zookeeper:2181)\nkafka-topics "$${Z[@]}" --list | python3', BROKER],
+  [`python3 -V; ${CREATE} # not --zookeeper zookeeper:2181`, REAL_FOR_INIT],
+  ['kafka-run-class kafka.admin.TopicCommand --zookeeper zookeeper:2181 --list', REAL_FOR_INIT],
+  ['kafka-streams-application-reset --zookeeper zookeeper:2181', REAL_FOR_INIT],
+])(
+  'beside the script %j, a broker has the image that earlier releases gave it',
+  (script, image) => {
+    expect(plan({ ...STACK, init: setUp(script) }).outcomes['kafka']).toBe(image);
+  },
+);
+
+it.each([
+  ['rpk redpanda start --seeds $$SEEDS', false],
+  ['F=/etc/own.yaml; [ -s "$$F" ]; rpk redpanda start', false],
+  ['rpk redpanda start --seeds kafka:33145', true],
+  ['A=-s; curl $$A http://vault:8200/key; rpk redpanda start', true],
+])('Redpanda with %j has the image that earlier releases gave it', (script, isReplaced) => {
+  const kafka = { ...rpkSetUp(script), depends_on: [], environment: { SEEDS: 'kafka:33145' } };
+  expect(plan({ kafka }).outcomes['kafka'] === 'broker').toBe(isReplaced);
+});
+
+it('a broker whose health check creates topics with kafka-run-class has the image that earlier releases gave it', () => {
+  const test = CREATE.replace('kafka-topics', 'kafka-run-class kafka.admin.TopicCommand');
+  const kafka = broker('kafka', {}, { healthcheck: { test } });
+  expect(plan({ ...STACK, kafka }).outcomes['kafka']).toMatch(/^kept: its health check runs/);
+});
+
+it('gives the brokers to a replaced tool that gets --zookeeper from a variable', () => {
+  const init = setUp('Z="--zookeeper zookeeper:2181"\nkafka-topics $$Z --list');
+  const { environment } = plan({ ...STACK, init }).merged('init');
+  expect(environment.get('KAFKA_BOOTSTRAP_SERVERS')).toBe('kafka:9092');
+});
+
 it.each([
   [
     'it has a volume for plug-ins at /kafka/connect/own',

@@ -1,5 +1,8 @@
 /** Tests what becomes of a broker's records over several commands of `odradek compose`. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { compose, type Docker, removeFakeDocker } from './fake-docker.ts';
 
 const DATA = '/var/lib/kafka/data';
@@ -144,6 +147,59 @@ it.each<[string, Docker, string[]]>([
     );
     const { commands } = await compose(line, withBroker(CONFLUENT, { stopped, later, ...docker }));
     expect(commands.map((it) => it.split(' ')[0])).toEqual(expected);
+  },
+);
+
+describe('a broker that has run as Odradek, and whose env_file is not UTF-8,', () => {
+  const ours = 'shop-kafka-1\tours\texited\tkafka\tconfluentinc/cp-kafka\n';
+  const volumes = ['shop_odradek-kafka'];
+  const withEnvFile = (encoding: BufferEncoding, docker: Docker): Docker => {
+    const file = join(temporaryDirectory(), 'kafka.env');
+    writeFileSync(file, '# Köln\nKAFKA_NUM_PARTITIONS=3\n', encoding);
+    return withBroker({ ...CONFLUENT, env_file: file }, docker);
+  };
+
+  it.each<[string, Docker]>([
+    ['up', { stopped: ours }],
+    ['up', { volumes }],
+    ['run app', { stopped: ours }],
+  ])('does not get its own image from %s with %j', async (line, docker) => {
+    const { commands, error } = await compose(line, withEnvFile('latin1', docker));
+    expect(commands).toEqual([]);
+    expect(error).toMatch(/kafka\.env cannot be read: line 1 is not valid UTF-8.*--keep kafka /s);
+  });
+
+  it.each<[string, BufferEncoding, Docker]>([
+    ['up', 'utf8', { stopped: ours }],
+    ['--keep kafka up', 'latin1', { stopped: ours }],
+    ['up db', 'latin1', { stopped: ours }],
+    ['start', 'latin1', { stopped: ours }],
+    ['down', 'latin1', { stopped: ours }],
+    ['up', 'latin1', {}],
+    [
+      'up',
+      'latin1',
+      { volumes, stopped: 'shop-kafka-1\tconfluentinc/cp-kafka\texited\tkafka\t\n' },
+    ],
+  ])('is no obstacle to %s with %s and %j', async (line, encoding, docker) => {
+    expect((await compose(line, withEnvFile(encoding, docker))).error).toBe('exit 0');
+  });
+});
+
+it.each<[object, Docker, boolean]>([
+  [{}, {}, true],
+  [{}, { volumes: ['shop_data'] }, false],
+  [{}, { volumes: ['shop_data', 'shop_odradek-kafka'] }, true],
+  [{ ports: ['9092:9092'] }, { volumes: ['shop_data'] }, true],
+  [{ command: ['sh', '-c', 'exec /etc/confluent/docker/run'] }, { volumes: ['shop_data'] }, true],
+])(
+  'a broker that only a variable shows to be one, with %j and %j, is replaced: %s',
+  async (fields, docker, expected) => {
+    const command = ['sh', '-c', 'D=/etc/confluent/docker; exec $$D/run'];
+    const kafka = { ...CONFLUENT, command, volumes: [`data:${DATA}`], ...fields };
+    const given = withBroker(kafka, { declaredVolumes: { data: {} }, ...docker });
+    const { generated, error } = await compose('up', given);
+    expect([generated.includes('"image":"ours"'), error]).toEqual([expected, 'exit 0']);
   },
 );
 
