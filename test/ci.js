@@ -20,6 +20,7 @@ const ACTIONLINT = 'github.com/rhysd/actionlint/cmd/actionlint@v1.7.12';
 /** The timeout only catches hangs. */
 const STAGE_TIMEOUT_MS = 90 * 60_000;
 const REPEATED_LINES_MAX = 200;
+const JOBS = 2;
 
 const options = parseOptions({ stage: { type: 'string', multiple: true } });
 const tier = options.all ? ['--all'] : [];
@@ -27,8 +28,6 @@ const tier = options.all ? ['--all'] : [];
 const failureLines = [];
 /** The background installation of each suite, by stage name. */
 const installations = new Map();
-/** The short suites spend much of their time waiting for servers to start and for sessions to expire. */
-const jobs = options.all ? 2 : 3;
 /** The tests have the shortest timeouts, and packing a release changes package.json for a moment. */
 const FIRST_STAGES = ['check', 'test'];
 const CLIENTS = SUITES.find(({ name }) => name === 'clients').main;
@@ -42,7 +41,7 @@ const STAGES = [
   { name: 'check', run: check },
   { name: 'test', run: test, isExclusive: options.all },
   ...suites.slice(0, firstWithRelease),
-  { name: 'release', run: buildReleaseOnce },
+  { name: 'release', run: buildReleaseOnce, isLong: true },
   ...suites.slice(firstWithRelease),
   // Each of these stages runs what the stages above leave untested on its Node.
   nodeStage('node-20', OLDEST_NODE, { clients: tier }),
@@ -180,11 +179,11 @@ function printSummary(results) {
     console.log(`${name.padEnd(18)} ${seconds.toFixed(0).padStart(5)} s  ${rest}`);
   for (const { name, seconds, passed, failed } of results)
     row(name, seconds, `passed: ${passed}, failed: ${failed}`);
-  row('total', process.uptime(), `with the build, and up to ${jobs} stages at a time`);
+  row('total', process.uptime(), `with the build, and up to ${JOBS} stages at a time`);
 }
 
 const stages = selectByName(STAGES, options.stage, options);
 await runSuite(
-  { cases: stages, jobs, setUp: () => setUp(stages), tearDown: printSummary },
+  { cases: stages, jobs: JOBS, setUp: () => setUp(stages), tearDown: printSummary },
   options,
 );

@@ -47,6 +47,7 @@ export const SUITES = [
     main: 'test/suites/sdk/main.js',
     summary: 'the executable, and the Python, Java and Go packages',
     needsRelease: true,
+    isLong: true,
   },
   {
     name: 'install',
@@ -85,6 +86,7 @@ export const SUITES = [
     name: 'testcontainers',
     main: 'test/suites/testcontainers/main.js',
     summary: 'the Testcontainers modules without Docker',
+    isLong: true,
   },
   {
     name: 'shell',
