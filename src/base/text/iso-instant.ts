@@ -19,9 +19,9 @@ const DATE_LENGTH_MAX = 200;
 const ZONE = /Z$|UT|GMT|[ECMP][SD]T|\s[+-]\d|:\d\d(?:\.\d+)?(?: ?[AP]M)?[+-]\d/i;
 /** Go prints China's time with `+0800 CST`. `Date` would prefer the name, and take it for America's. */
 const NAME_AFTER_OFFSET =
-  /(?<=:\d\d(?:\.\d+)?(?: ?[AP]M)? *[+-][\d:]+) +(?:[ECMP][SD]T\b|[A-Z]{3,5}$)/i;
-/** `Date` takes these names for America's, but China, Cuba and the Philippines use them too. */
-export const AMBIGUOUS_ZONE: RegExp = /(?<![a-z])(?:C[SD]T|PST)(?![a-z])/i;
+  /(?<=:\d\d(?:\.\d+)?(?: ?[AP]M)? *(?:GMT|UTC?)?[+-][\d:]+) +(?:[ECMP][SD]T\b|[A-Z]{3,5}$)/i;
+/** `Date` takes these names for America's, but China, Cuba and the Philippines use them too. A later offset outranks them. */
+export const AMBIGUOUS_ZONE: RegExp = /(?<![a-z])(?:C[SD]T|PST)(?![a-z]| *[+-]\d)/i;
 /** `Date` needs the minutes of an ISO time's offset. */
 const AFTER_OFFSET_HOURS = /(?<=\dT[\d:.]+[+-]\d\d)$/i;
 

@@ -47,6 +47,8 @@ describe.each(Object.entries({ parseDatetime, parseSince }))('%s', (_, parse) =>
     ['2026-01-01 03:00:00 (EST)', Date.UTC(2026, 0, 1, 8)],
     ['2026-01-01 03:00:00 (UTC+01:00)', Date.UTC(2026, 0, 1, 2)],
     ['Thu Jan 01 2026 11:00:00 GMT+0800 (CST)', Date.UTC(2026, 0, 1, 3)],
+    ['2026-01-01 11:00:00 CST +0800', Date.UTC(2026, 0, 1, 3)],
+    ['2026-01-01 11:00:00 GMT+0800 CST', Date.UTC(2026, 0, 1, 3)],
     ['Thu Jan 1 03:00:00 -0600 2026', Date.UTC(2026, 0, 1, 9)],
   ])('accepts %s', (text, timeMs) => expect(parse(text, NOW_MS)).toBe(timeMs));
 
