@@ -5,9 +5,8 @@ import {
   separateClustersText,
 } from '../../containers/compose/debezium-broker.ts';
 import { removeCommands } from '../../containers/docker/advice.ts';
-import { createsContainers, keptServices } from '../../containers/docker/compose-arguments.ts';
-import { affectedServices } from '../../containers/docker/data-guard.ts';
-import { listVolumes } from '../../containers/docker/docker-cli.ts';
+import { keptServices } from '../../containers/docker/compose-arguments.ts';
+import { findOwnContainer, listVolumes } from '../../containers/docker/docker-cli.ts';
 import {
   hasEarlierData,
   hasRunAsOdradek,
@@ -15,6 +14,7 @@ import {
 } from '../../containers/docker/earlier-data.ts';
 import { imagePrograms } from '../../containers/docker/image-sources.ts';
 import { planProject, type ServicePlan } from '../../containers/docker/project-plan.ts';
+import { reconciledServices } from '../../containers/docker/recreation.ts';
 import { TOOL_SYNTAX } from '../rpk/tool-syntax.ts';
 import { type Invocation, orOffline } from './invocation.ts';
 
@@ -40,7 +40,6 @@ export async function planServices(invocation: Invocation): Promise<PlannedServi
   const first = plan();
   const forced = args.options.get('replace') ?? [];
   checkReplaceable(forced, first);
-  await checkReadable(invocation, first);
   const candidates = first.filter((it) => isNewlyReplaced(it) && !forced.includes(it.name));
   const clusters = findUnversionedClusters(first.filter(({ component }) => component === 'broker'));
   const volumes =
@@ -77,28 +76,30 @@ function checkReplaceable(names: readonly string[], plans: readonly ServicePlan[
   );
 }
 
-/** A service that cannot be read keeps its image. That must not take a broker away from the records that Odradek has for it. */
-async function checkReadable(
+/**
+ * Refuses to give a broker its own image unasked while it has a container of another version of Odradek. The cause may
+ * then be the upgrade, and not an edit of the project. `image` is that of this version.
+ */
+export function refuseSwitchAtUpgrade(
   { args, project, containers, advice }: Invocation,
-  plans: readonly ServicePlan[],
-): Promise<void> {
-  const unread = plans.find(({ component, errors }) => component !== null && errors.length > 0);
-  if (unread === undefined || !createsContainers(args)) return;
+  affected: readonly ServicePlan[],
+  image: string,
+): void {
   const kept = keptServices(args, project);
-  const volumes = await listVolumes();
-  const switched = affectedServices(args, project, plans).filter(
-    (it) =>
-      it.component === 'broker' &&
-      it.replacement === undefined &&
-      !kept.includes(it.name) &&
-      hasRunAsOdradek(it, project, containers, volumes),
+  const switched = reconciledServices(args, affected).filter(
+    ({ name, component, replacement }) =>
+      component === 'broker' &&
+      replacement === undefined &&
+      !kept.includes(name) &&
+      (findOwnContainer(containers, name)?.image ?? image) !== image,
   );
-  if (switched.length > 0)
-    throw new UserError(
-      `${unread.errors[0]!.message}\n${args.command} was not run, because ${switched[0]!.name} would get its own image, ` +
-        "which does not read Odradek's records. Correct that, or go on without them:\n" +
-        `    ${advice.withOption('--keep', namesOf(switched))}`,
-    );
+  if (switched.length === 0) return;
+  const { name, keptBecause } = switched[0]!;
+  throw new UserError(
+    `${args.command} was not run, because ${name} would get its own image: ${keptBecause}. That image does not read ` +
+      'the records that another version of Odradek has stored. Remove the cause, or go on without those records:\n' +
+      `    ${advice.withOption('--keep', namesOf(switched))}`,
+  );
 }
 
 /** Returns the line that says how to replace the brokers which keep their image for their earlier data. */

@@ -2,6 +2,7 @@
 
 import { existsSync, realpathSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
+import { decodeUtf8OrLatin1 } from '../../base/text/decode-text.ts';
 import { UserError } from '../../base/user-error.ts';
 import {
   type ComposeProject,
@@ -75,6 +76,8 @@ function openProject(args: ComposeArguments): ComposeProject | null {
       fileOption: '--file',
       directory: shellDirectory(),
       environment: process.env,
+      // Compose passes the values on itself. Without the variables of a file, a broker could get another image.
+      decodeEnvFile: decodeUtf8OrLatin1,
     });
   } catch (error) {
     const isGuarded = entersContainers(args) && givenName(args) !== undefined;

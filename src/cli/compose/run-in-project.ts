@@ -38,7 +38,7 @@ import { printNote } from '../output.ts';
 import { composeWords, orOffline } from './invocation.ts';
 import { planContainers } from './plan-containers.ts';
 import { planNotes } from './plan-notes.ts';
-import { planServices } from './plan-services.ts';
+import { planServices, refuseSwitchAtUpgrade } from './plan-services.ts';
 import { run, runSteps } from './run-steps.ts';
 
 /** `directory` takes the generated file and the build context. */
@@ -64,6 +64,7 @@ export async function runInProject(
   guardData(args, project, plans, containers, advice);
   const affected =
     createsContainers(args) || startsContainers(args) ? affectedServices(args, project, plans) : [];
+  refuseSwitchAtUpgrade(invocation, affected, image);
   const hasTable = /^(?:up|create)$/.test(command);
   const projectDirectory = project.directory;
   for (const it of planNotes(affected, plans, { projectDirectory, hasTable, advice }))

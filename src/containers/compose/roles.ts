@@ -167,12 +167,10 @@ function servesPorts(service: ComposeService): boolean {
   return service.ports.length > 0 && !KAFKA_TOOL.test(commandLines(service));
 }
 
-/** Returns whether only the value of a variable shows that a service is a server. */
-export function isServerByVariable(service: ComposeService): boolean {
+/** Returns whether a service is a server only by the commands that it runs, and not by its ports or its script's text. */
+export function isServerByCommands(service: ComposeService): boolean {
   return (
-    startsServer(commandLines(service)) &&
-    !startsServer(scriptText(service)) &&
-    !servesPorts(service)
+    startsServer(startLines(service)) && !startsServer(scriptText(service)) && !servesPorts(service)
   );
 }
 

@@ -4,7 +4,7 @@
  */
 import { readdirSync } from 'node:fs';
 import type { ComposeProject } from '../compose/file/project.ts';
-import { isServerByVariable } from '../compose/roles.ts';
+import { isServerByCommands } from '../compose/roles.ts';
 import { DEBEZIUM_KAFKA } from '../image/images.ts';
 import type { ProjectContainer } from './docker-cli.ts';
 import { sourceOf } from './kafka-data.ts';
@@ -15,7 +15,7 @@ export function isNewlyReplaced(plan: ServicePlan): boolean {
   const { image, declaredImage, component, replacement } = plan;
   if (replacement === undefined) return false;
   const isDebezium = declaredImage === undefined && DEBEZIUM_KAFKA.test(image);
-  return isDebezium || (component === 'broker' && isServerByVariable(plan));
+  return isDebezium || (component === 'broker' && isServerByCommands(plan));
 }
 
 /** `volumes` has the names of the daemon's volumes. A service that has run as Odradek goes on doing so. */

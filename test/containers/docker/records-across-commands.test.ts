@@ -150,50 +150,61 @@ it.each<[string, Docker, string[]]>([
   },
 );
 
-describe('a broker that has run as Odradek, and whose env_file is not UTF-8,', () => {
-  const ours = 'shop-kafka-1\tours\texited\tkafka\tconfluentinc/cp-kafka\n';
-  const volumes = ['shop_odradek-kafka'];
-  const withEnvFile = (encoding: BufferEncoding, docker: Docker): Docker => {
-    const file = join(temporaryDirectory(), 'kafka.env');
-    writeFileSync(file, '# Köln\nKAFKA_NUM_PARTITIONS=3\n', encoding);
-    return withBroker({ ...CONFLUENT, env_file: file }, docker);
+it('an env_file in Latin-1 changes neither the image nor the records of a broker', async () => {
+  const file = join(temporaryDirectory(), 'kafka.env');
+  const generatedWith = async (encoding: BufferEncoding): Promise<string> => {
+    writeFileSync(file, '# Köln\nKAFKA_BROKER_RACK=Köln\n', encoding);
+    return (await compose('up', withBroker({ ...APACHE, env_file: file }))).generated;
   };
+  const expected = await generatedWith('utf8');
+  expect(expected).toContain('"image":"ours"');
+  expect(await generatedWith('latin1')).toBe(expected);
+});
+
+describe('a broker that Odradek does not replace', () => {
+  const kafka = { ...CONFLUENT, command: ['sh', '-c', 'python3 -V; /etc/confluent/docker/run'] };
+  const stoppedWith = (image: string, replaces = CONFLUENT.image): Docker => ({
+    stopped: `shop-kafka-1\t${image}\texited\tkafka\t${replaces}\n`,
+  });
+
+  it.each(['up', 'run app'])('keeps the container of another version from %s', async (line) => {
+    const { commands, error } = await compose(line, withBroker(kafka, stoppedWith('earlier')));
+    expect(commands).toEqual([]);
+    expect(error).toMatch(/kafka would get its own image: it runs python3.*--keep kafka /s);
+  });
 
   it.each<[string, Docker]>([
-    ['up', { stopped: ours }],
-    ['up', { volumes }],
-    ['run app', { stopped: ours }],
-  ])('does not get its own image from %s with %j', async (line, docker) => {
-    const { commands, error } = await compose(line, withEnvFile('latin1', docker));
-    expect(commands).toEqual([]);
-    expect(error).toMatch(/kafka\.env cannot be read: line 1 is not valid UTF-8.*--keep kafka /s);
-  });
-
-  it.each<[string, BufferEncoding, Docker]>([
-    ['up', 'utf8', { stopped: ours }],
-    ['--keep kafka up', 'latin1', { stopped: ours }],
-    ['up db', 'latin1', { stopped: ours }],
-    ['start', 'latin1', { stopped: ours }],
-    ['down', 'latin1', { stopped: ours }],
-    ['up', 'latin1', {}],
-    [
-      'up',
-      'latin1',
-      { volumes, stopped: 'shop-kafka-1\tconfluentinc/cp-kafka\texited\tkafka\t\n' },
-    ],
-  ])('is no obstacle to %s with %s and %j', async (line, encoding, docker) => {
-    expect((await compose(line, withEnvFile(encoding, docker))).error).toBe('exit 0');
+    ['up', stoppedWith('ours')],
+    ['up', stoppedWith(CONFLUENT.image, '')],
+    ['up', { volumes: ['shop_odradek-kafka'] }],
+    ['--keep kafka up', stoppedWith('earlier')],
+    ['up db', stoppedWith('earlier')],
+    ['up --no-recreate', stoppedWith('earlier')],
+    ['run kafka', stoppedWith('earlier')],
+    ['start', stoppedWith('earlier')],
+    ['down', stoppedWith('earlier')],
+  ])('is no obstacle to %s with %j', async (line, docker) => {
+    expect((await compose(line, withBroker(kafka, docker))).error).toBe('exit 0');
   });
 });
+
+const BITNAMI_RUN = {
+  image: 'bitnami/kafka:3.7',
+  command: '/run.sh',
+  environment: { KAFKA_CFG_PROCESS_ROLES: 'broker,controller' },
+  volumes: ['data:/bitnami/kafka'],
+};
 
 it.each<[object, Docker, boolean]>([
   [{}, {}, true],
   [{}, { volumes: ['shop_data'] }, false],
+  [BITNAMI_RUN, {}, true],
+  [BITNAMI_RUN, { volumes: ['shop_data'] }, false],
   [{}, { volumes: ['shop_data', 'shop_odradek-kafka'] }, true],
   [{ ports: ['9092:9092'] }, { volumes: ['shop_data'] }, true],
   [{ command: ['sh', '-c', 'exec /etc/confluent/docker/run'] }, { volumes: ['shop_data'] }, true],
 ])(
-  'a broker that only a variable shows to be one, with %j and %j, is replaced: %s',
+  'a broker that earlier releases may not have recognized, with %j and %j, is replaced: %s',
   async (fields, docker, expected) => {
     const command = ['sh', '-c', 'D=/etc/confluent/docker; exec $$D/run'];
     const kafka = { ...CONFLUENT, command, volumes: [`data:${DATA}`], ...fields };

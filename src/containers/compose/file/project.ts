@@ -28,6 +28,7 @@ export type ProjectChoice = {
   /** The working directory. */
   readonly directory: string;
   readonly environment: NodeJS.ProcessEnv;
+  readonly decodeEnvFile?: Variables['decode'];
 };
 
 export type ComposeProject = {
@@ -78,6 +79,7 @@ export function readProject(choice: ProjectChoice): ComposeProject {
   const inherited: Variables = {
     get: (it) => choice.environment[it],
     onUnset: (it) => unset.add(it),
+    decode: choice.decodeEnvFile,
   };
   const { files, directory, envFiles, variables } = locate(choice, inherited);
   let name = '';
@@ -228,9 +230,11 @@ function dotEnvOf(directory: string): string[] {
 function withEnvFiles(outer: Variables, paths: readonly string[]): Variables {
   const added = new Map<string, string>();
   const variables: Variables = { ...outer, get: (name) => outer.get(name) ?? added.get(name) };
-  for (const path of paths)
-    for (const [name, value] of parseEnvFile(readText(path), shownPath(path), variables))
+  for (const path of paths) {
+    const text = readText(path, undefined, outer.decode);
+    for (const [name, value] of parseEnvFile(text, shownPath(path), variables))
       added.set(name, value);
+  }
   return variables;
 }
 

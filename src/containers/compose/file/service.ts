@@ -224,8 +224,8 @@ function envFiles(values: Values): Map<string, string> {
     const option = (key: string): string | undefined =>
       item.isMapping ? item.get(key)?.text() : undefined;
     if (option('required') === 'false' && !existsSync(path)) continue;
-    const text = readText(path, item);
-    const { get, onUnset } = item.source.variables;
+    const { get, onUnset, decode } = item.source.variables;
+    const text = readText(path, item, decode);
     const entries =
       option('format') === 'raw'
         ? [...text.matchAll(/^[ \t]*([^#=\s]+)=(.*)/gm)].map((it) => [it[1]!, it[2]!] as const)

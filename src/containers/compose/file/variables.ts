@@ -8,6 +8,8 @@ export type Variables = {
   get(name: string): string | undefined;
   /** Called for a variable that is used without a default, and is not set. */
   onUnset(name: string): void;
+  /** Decodes the files of variables. Default: `decodeText`. */
+  readonly decode?: ((bytes: Buffer) => string) | undefined;
 };
 
 const TEXT_CHARS_MAX = 2 ** 20;

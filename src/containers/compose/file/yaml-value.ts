@@ -142,7 +142,11 @@ export function shownPath(path: string): string {
 }
 
 /** Reads a Compose file or an env file. `referrer` is the value that names it. */
-export function readText(path: string, referrer?: YamlValue): string {
+export function readText(
+  path: string,
+  referrer?: YamlValue,
+  decode: Variables['decode'] = decodeText,
+): string {
   const refuse = (problem: string): UserError =>
     new UserError(`${referrer ? `${referrer.where}: ` : ''}${shownPath(path)} ${problem}`);
   if (path === '/dev/null') return '';
@@ -151,7 +155,7 @@ export function readText(path: string, referrer?: YamlValue): string {
   if (!stats.isFile()) throw refuse('is not a file');
   if (stats.size > FILE_BYTES_MAX) throw refuse('exceeds 1 MiB');
   try {
-    return decodeText(readFileSync(path)).replaceAll('\r\n', '\n');
+    return decode(readFileSync(path)).replaceAll('\r\n', '\n');
   } catch (error) {
     throw error instanceof InvalidTextError ? refuse(`cannot be read: ${error.message}`) : error;
   }
