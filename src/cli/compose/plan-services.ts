@@ -61,9 +61,10 @@ export async function planServices(invocation: Invocation): Promise<PlannedServi
       `odradek: warning: ${separateClustersText(it)}. To run real Kafka instead:\n` +
       `    ${advice.withOption('--keep', namesOf(it))}`,
   );
+  const plans = reasons.size === 0 ? first : plan(reasons);
   return {
-    plans: reasons.size === 0 ? first : plan(reasons),
-    notes: [...warnings, ...switchLines(invocation, first, namesOf(withData))],
+    plans,
+    notes: [...warnings, ...switchLines(invocation, first, plans, namesOf(withData))],
   };
 }
 
@@ -97,22 +98,34 @@ export function refuseSwitchAtUpgrade(
   const { name, keptBecause } = switched[0]!;
   throw new UserError(
     `${args.command} was not run, because ${name} would get its own image: ${keptBecause}. That image does not read ` +
-      'the records that another version of Odradek has stored. Remove the cause, or go on without those records:\n' +
+      'the records that another version of Odradek has stored. Remove the cause. To go on instead, ' +
+      'and lose the records if they are in an anonymous volume:\n' +
       `    ${advice.withOption('--keep', namesOf(switched))}`,
   );
 }
 
-/** Returns the line that says how to replace the brokers which keep their image for their earlier data. */
+/**
+ * Returns the line that says how to replace the brokers which keep their image for their earlier data. `switched` has the
+ * plans that would then apply.
+ */
 function switchLines(
   { containers, advice }: Invocation,
+  switched: readonly ServicePlan[],
   plans: readonly ServicePlan[],
   kept: readonly string[],
 ): string[] {
   if (kept.length === 0) return [];
-  const real = containers.filter(
-    (it) => !it.isOurs && plans.some(({ name, replacement }) => replacement && name === it.service),
+  const replaced = namesOf(switched.filter((it) => it.replacement));
+  const real = containers.filter((it) => !it.isOurs && replaced.includes(it.service));
+  // The user's command creates these containers after the line is printed.
+  const coming = namesOf(plans.filter((it) => !it.replacement)).filter(
+    (name) => replaced.includes(name) && !real.some((it) => it.service === name && !it.isOneOff),
   );
-  const commands = [...removeCommands(real), advice.withOption('--replace', kept)];
+  const commands = [
+    ...removeCommands(real),
+    ...advice.removal(coming),
+    advice.withOption('--replace', kept),
+  ];
   return [
     `odradek: to switch ${kept.join(', ')} to Odradek, with no topics, ` +
       `and lose any data outside named volumes and bind mounts: ${commands.join(' && ')}`,

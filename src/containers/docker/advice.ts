@@ -42,6 +42,12 @@ export class Advice {
     return commandLine([...this.compose, ...this.command(this.project.name)]);
   }
 
+  /** Returns the command that removes the containers of `services`, as a list of at most one. They need not exist yet. */
+  removal(services: Words): string[] {
+    const words = [...this.compose, ...projectOptions(this.project), 'rm', '--stop', '--force'];
+    return services.length === 0 ? [] : [commandLine([...words, ...services])];
+  }
+
   composeHelp(): string {
     return commandLine([...this.compose, this.args.command, '--help']);
   }

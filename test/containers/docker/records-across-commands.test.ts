@@ -259,6 +259,14 @@ describe("Debezium's broker, whose image earlier releases ran,", () => {
     },
   );
 
+  it('is switched by a command that also removes the container that up is about to create', async () => {
+    const kafka = { image: 'debezium/kafka:3.0', volumes: ['data:/kafka/data'] };
+    const given = withBroker(kafka, { declaredVolumes: { data: {} }, volumes: ['shop_data'] });
+    expect((await compose('up', given)).notes).toMatch(
+      /: docker compose -p shop -f .* rm --stop --force kafka && odradek/,
+    );
+  });
+
   it('is switched by a command that removes only its own container', async () => {
     const stopped = `${real}shop-db-1\tpostgres\texited\tdb\t\n`;
     const given = withBroker({ image: 'debezium/kafka:3.0' }, { stopped });

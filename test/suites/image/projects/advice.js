@@ -65,6 +65,13 @@ const SITUATIONS = [
     isWarning: true,
     outcomes: ['ours'],
   },
+  // The command that prints the advice then creates a real container.
+  {
+    before: 'docker compose -f debezium.yaml up -d && docker compose -f debezium.yaml down',
+    line: '-f debezium.yaml up -d',
+    isWarning: true,
+    outcomes: ['ours'],
+  },
 ];
 
 export const adviceCases = [

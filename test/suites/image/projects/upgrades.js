@@ -1,5 +1,7 @@
 // Tests that no command empties a broker because Odradek, its options, Compose or the container's user has changed.
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { Child } from '../../../support/process/child.js';
 import { BASE_IMAGE } from '../daemon.js';
 import {
@@ -58,6 +60,7 @@ export const upgradeCases = [
     [`the broker starts with an image that has another user${after(it)}`, () => switchImage(it)],
     [`a named volume keeps its records for another user${after(it)}`, () => switchUser(it)],
   ]),
+  ['after an upgrade, a broker gets its own image only if the user asks', refuseSwitch],
   ['another node id names the way to keep the records', adviseNodeId],
   ['a second broker of another user does not take the records of a running one', refuseSecondUser],
 ].map(([name, play]) => ({ name: `odradek compose: ${name}`, run: play }));
@@ -316,6 +319,36 @@ async function switchUser(commit) {
       );
       assert.equal(offsets, `parcels:0:${at + 2}\n`);
     }
+  });
+}
+
+/** The Latin-1 file and the variable must leave the broker with the image that the release has given it. */
+async function refuseSwitch() {
+  await buildStubs();
+  const script = 'Z="--zookeeper zookeeper:2181"; kafka-topics $$Z --list';
+  const environment = { KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181' };
+  const fileWith = (fields) => ({
+    services: {
+      zookeeper: { image: 'confluentinc/cp-zookeeper:7.6.0' },
+      kafka: { image: STUB_KAFKA, environment, env_file: 'kafka.env', ...fields },
+      tool: { image: BASE_IMAGE, command: ['sh', '-c', script], profiles: ['tool'] },
+    },
+  });
+  await new Project({ 'compose.yaml': fileWith({}), 'auth.jar': '' }).use(async (project) => {
+    writeFileSync(join(project.directory, 'kafka.env'), '# Köln\nA=1\n', 'latin1');
+    await project.released('6defb8e', `${UP} kafka`);
+    await produce(project);
+    project.write({ 'compose.yaml': fileWith({ volumes: ['./auth.jar:/usr/share/java/a.jar'] }) });
+    const refusal = await project.odradek(`${UP} kafka`, { exitCode: 1 });
+    assert.match(refusal, /kafka would get its own image: it has its own \S+a\.jar/);
+    project.write({ 'compose.yaml': fileWith({}) });
+    await project.odradek(`${UP} kafka`);
+    assert.ok(await hasRecord(project));
+    await buildNextVersion(project);
+    project.write({ 'compose.yaml': fileWith({ volumes: ['./auth.jar:/usr/share/java/a.jar'] }) });
+    const again = await project.odradek(`--image ${NEXT_VERSION} ${UP} kafka`, { exitCode: 1 });
+    await project.type(/^ +(odradek compose .*)/m.exec(again)[1]);
+    assert.equal(await inspectBroker(project, '{{.Config.Image}}'), STUB_KAFKA);
   });
 }
 
