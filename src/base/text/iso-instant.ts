@@ -26,7 +26,8 @@ export const AMBIGUOUS_ZONE: RegExp = /(?<![a-z])(?:C[SD]T|PST)(?![a-z]| *[+-]\d
 const AFTER_OFFSET_HOURS = /(?<=\dT[\d:.]+[+-]\d\d)$/i;
 
 /**
- * Like `Date.parse`, but returns NaN for a day that does not exist, for an ambiguous zone, and for text without a year, such as `1.5`.
+ * Like `Date.parse`, but returns NaN for a day that does not exist, for an ambiguous zone, and for text without a year,
+ * such as `1.5`.
  *
  * @param defaultZone The zone of a time that names none. If it is empty, that time is local.
  */
