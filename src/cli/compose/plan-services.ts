@@ -6,13 +6,14 @@ import {
 } from '../../containers/compose/debezium-broker.ts';
 import { removeCommands } from '../../containers/docker/advice.ts';
 import { keptServices } from '../../containers/docker/compose-arguments.ts';
-import { findOwnContainer, listVolumes } from '../../containers/docker/docker-cli.ts';
+import { findOwnContainer, listMounts, listVolumes } from '../../containers/docker/docker-cli.ts';
 import {
   hasEarlierData,
   hasRunAsOdradek,
   isNewlyReplaced,
 } from '../../containers/docker/earlier-data.ts';
 import { imagePrograms } from '../../containers/docker/image-sources.ts';
+import { OWN_VOLUME } from '../../containers/docker/override-file.ts';
 import { planProject, type ServicePlan } from '../../containers/docker/project-plan.ts';
 import { reconciledServices } from '../../containers/docker/recreation.ts';
 import { TOOL_SYNTAX } from '../rpk/tool-syntax.ts';
@@ -81,21 +82,25 @@ function checkReplaceable(names: readonly string[], plans: readonly ServicePlan[
  * Refuses to give a broker its own image unasked while it has a container of another version of Odradek. The cause may
  * then be the upgrade, and not an edit of the project. `image` is that of this version.
  */
-export function refuseSwitchAtUpgrade(
+export async function refuseSwitchAtUpgrade(
   { args, project, containers, advice }: Invocation,
   affected: readonly ServicePlan[],
   image: string,
-): void {
+): Promise<void> {
   const kept = keptServices(args, project);
-  const switched = reconciledServices(args, affected).filter(
-    ({ name, component, replacement }) =>
-      component === 'broker' &&
-      replacement === undefined &&
-      !kept.includes(name) &&
-      (findOwnContainer(containers, name)?.image ?? image) !== image,
-  );
+  const switched: ServicePlan[] = [];
+  for (const plan of reconciledServices(args, affected)) {
+    const container = findOwnContainer(containers, plan.name);
+    if (plan.replacement || kept.includes(plan.name) || !container || container.image === image)
+      continue;
+    // The other version may have taken the service for a broker, although this one does not.
+    const wasBroker =
+      plan.component === 'broker' ||
+      (await listMounts(container.name)).some((it) => it.target === OWN_VOLUME);
+    if (wasBroker) switched.push(plan);
+  }
   if (switched.length === 0) return;
-  const { name, keptBecause } = switched[0]!;
+  const { name, keptBecause = 'it counts as no Kafka service' } = switched[0]!;
   throw new UserError(
     `${args.command} was not run, because ${name} would get its own image: ${keptBecause}. That image does not read ` +
       'the records that another version of Odradek has stored. Remove the cause. To go on instead, ' +

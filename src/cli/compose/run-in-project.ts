@@ -64,7 +64,7 @@ export async function runInProject(
   guardData(args, project, plans, containers, advice);
   const affected =
     createsContainers(args) || startsContainers(args) ? affectedServices(args, project, plans) : [];
-  refuseSwitchAtUpgrade(invocation, affected, image);
+  await refuseSwitchAtUpgrade(invocation, affected, image);
   const hasTable = /^(?:up|create)$/.test(command);
   const projectDirectory = project.directory;
   for (const it of planNotes(affected, plans, { projectDirectory, hasTable, advice }))

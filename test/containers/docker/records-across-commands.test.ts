@@ -173,6 +173,15 @@ describe('a broker that Odradek does not replace', () => {
     expect(error).toMatch(/kafka would get its own image: it runs python3.*--keep kafka /s);
   });
 
+  it.each([
+    [true, 'up was not run, because kafka would get its own image'],
+    [false, 'exit 0'],
+  ])('and takes for a set-up container is guarded if it has records (%s)', async (has, error) => {
+    const setUp = { ...CONFLUENT, command: ['sh', '-c', 'python3 start.py'] };
+    const docker = { ...stoppedWith('earlier'), hasAnonymousVolume: has };
+    expect((await compose('up', withBroker(setUp, docker))).error).toContain(error);
+  });
+
   it.each<[string, Docker]>([
     ['up', stoppedWith('ours')],
     ['up', stoppedWith(CONFLUENT.image, '')],
